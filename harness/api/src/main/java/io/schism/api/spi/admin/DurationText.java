@@ -5,6 +5,7 @@ import io.schism.checkers.UsageException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,6 +19,9 @@ public final class DurationText {
 
     /** A longer duration indicates a corrupt line, and would overflow later arithmetic. */
     private static final Duration LONGEST = Duration.ofDays(365);
+
+    /** A configuration is searched one key at a time, and may have thousands. */
+    private static final Map<String, Pattern> KEYS = new ConcurrentHashMap<>();
 
     private DurationText() {}
 
@@ -56,8 +60,9 @@ public final class DurationText {
      */
     public static Optional<Duration> configured(String keyPattern, Map<String, String> configuration) {
         Optional<Duration> found = Optional.empty();
+        Pattern key = KEYS.computeIfAbsent(keyPattern, regex -> Pattern.compile(regex, Pattern.CASE_INSENSITIVE));
         for (Map.Entry<String, String> entry : configuration.entrySet()) {
-            if (!entry.getKey().matches("(?i)" + keyPattern)) {
+            if (!key.matcher(entry.getKey()).matches()) {
                 continue;
             }
             String value = entry.getValue().replaceFirst("(?<=\\ds)ec(onds?)?$|(?<=\\dm)in(utes?)?$", "");

@@ -111,7 +111,7 @@ final class CommandParser {
         Section server = parser.open(section.kind == Kind.KEYS ? nameIn(words) : section.name, Kind.SERVER);
         parser.count(section.entries.size());
         server.include(section);
-        server.entries.removeIf(ofOtherCommands::contains);
+        server.remove(0, ofOtherCommands::contains);
         int inherited = server.entries.size();
         server.replicas = section.replicas;
         section.replicas = 0; // another start in the same script is the same member
@@ -120,7 +120,7 @@ final class CommandParser {
         server.image = inContainer ? imageIn(words.subList(0, start.get() + 1)) : section.image;
         readArguments(launcher, server);
         // The launcher's own flags are not the server's.
-        server.entries.subList(inherited, server.entries.size()).removeIf(Section.Entry::flag);
+        server.remove(inherited, Section.Entry::flag);
         readFlags(words.subList(start.get() + 1, words.size()), server);
     }
 
@@ -211,16 +211,12 @@ final class CommandParser {
     private String expand(String value, Section section) {
         return VARIABLE.matcher(value).replaceAll(variable -> {
             String text = section.value(nameOf(variable))
-                    .filter(any -> isFinal(section))
+                    .filter(any -> section.isFinal())
                     .orElse(variable.group());
             expanded += text.length();
             ConfigurationParser.require(InputLimit.ALIASED_LENGTH, expanded);
             return Matcher.quoteReplacement(text);
         });
-    }
-
-    private static boolean isFinal(Section section) {
-        return section.references.stream().allMatch(reference -> reference.overrides() == Overrides.NOTHING);
     }
 
     private static String nameOf(MatchResult variable) {

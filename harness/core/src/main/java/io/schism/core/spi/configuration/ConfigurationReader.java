@@ -37,6 +37,7 @@ final class ConfigurationReader {
     private final List<Section> sections;
     private final Optional<ServerKeys> serverKeys;
     private final Map<DeploymentProfile, List<Entry>> samples = new HashMap<>();
+    private final Map<Entry, Boolean> timeoutEntries = new HashMap<>();
 
     /** @param files present if all keys matter, and not only the timeouts */
     ConfigurationReader(
@@ -374,7 +375,8 @@ final class ConfigurationReader {
     }
 
     private boolean isTimeout(Entry entry) {
-        return system.deployments().stream().anyMatch(each -> isTimeout(entry, each));
+        return timeoutEntries.computeIfAbsent(
+                entry, any -> system.deployments().stream().anyMatch(each -> isTimeout(entry, each)));
     }
 
     private static boolean isTimeout(Entry entry, DeploymentProfile deployment) {

@@ -84,10 +84,9 @@ final class DeployedReader {
                     entries.addAll(other.entries);
                 }
                 if (reference.overrides() == Overrides.EVERYTHING) {
-                    section.entries.clear();
+                    section.remove(0, any -> true);
                 }
-                section.entries.addAll(
-                        reference.overrides() == Overrides.NOTHING ? 0 : section.entries.size(), entries);
+                section.insert(reference.overrides() == Overrides.NOTHING ? 0 : section.entries.size(), entries);
             } else if (isSupplement(reference, section)) {
                 unread.add(Secrets.maskMessage(target));
             } else {

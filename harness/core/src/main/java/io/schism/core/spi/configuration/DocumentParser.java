@@ -92,9 +92,9 @@ final class DocumentParser {
             for (Section.Reference reference : List.copyOf(section.references)) {
                 List<Section> targets = provided.getOrDefault(reference.target().replaceFirst(".*/", ""), List.of());
                 if (targets.size() == 1 && !targets.contains(section)) {
-                    section.references.remove(reference);
+                    section.resolve(reference);
                     if (reference.overrides() == Overrides.EVERYTHING) {
-                        section.entries.clear();
+                        section.remove(0, any -> true);
                     }
                     parser.count(targets.get(0).entries.size());
                     section.include(targets.get(0));

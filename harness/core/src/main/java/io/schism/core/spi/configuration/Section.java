@@ -4,8 +4,11 @@ import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.checkers.UsageException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The part of a configuration that applies to one program. The parsers fill it in. Not thread-safe. */
@@ -65,7 +68,9 @@ final class Section {
     }
 
     final String name;
+    /** Others may append to it, but use {@link #insert} and {@link #remove} otherwise: {@link #value} has an index. */
     final List<Entry> entries = new ArrayList<>();
+
     final List<Reference> references = new ArrayList<>();
     Kind kind;
 
@@ -81,6 +86,14 @@ final class Section {
     /** Whether it holds the values of the system's own chart, which spells the keys in its own way. */
     boolean ofChart;
 
+    /** The values of the first {@link #indexed} entries; empty for a key that has several. */
+    private final Map<String, Optional<String>> values = new HashMap<>();
+
+    private int indexed;
+
+    /** The number of references that override keys. */
+    private int overriding;
+
     Section(String name, Kind kind) {
         this.name = name;
         this.kind = kind;
@@ -88,16 +101,32 @@ final class Section {
 
     /** Returns the value of a key, if it has exactly one. */
     Optional<String> value(String key) {
-        String found = null;
-        for (Entry entry : entries) {
-            if (entry.key.equals(key)) {
-                if (found != null && !found.equals(entry.value)) {
-                    return Optional.empty();
-                }
-                found = entry.value;
-            }
+        for (; indexed < entries.size(); indexed++) {
+            Entry entry = entries.get(indexed);
+            values.merge(entry.key, Optional.of(entry.value), (old, next) -> old.equals(next) ? old : Optional.empty());
         }
-        return Optional.ofNullable(found);
+        return values.getOrDefault(key, Optional.empty());
+    }
+
+    /** Removes the selected entries from an index on. */
+    void remove(int from, Predicate<Entry> selected) {
+        entries.subList(from, entries.size()).removeIf(selected);
+        forgetValues();
+    }
+
+    void insert(int index, List<Entry> more) {
+        entries.addAll(index, more);
+        forgetValues();
+    }
+
+    private void forgetValues() {
+        values.clear();
+        indexed = 0;
+    }
+
+    /** Returns whether no file that it refers to overrides any of its keys. */
+    boolean isFinal() {
+        return overriding == 0;
     }
 
     /** Returns whether both are processes that start alike, or have names such as {@code om1} and {@code om2}. */
@@ -116,14 +145,24 @@ final class Section {
 
     void refer(String target, Overrides overrides) {
         references.add(new Reference(target, overrides, false));
+        overriding += overrides == Overrides.NOTHING ? 0 : 1;
     }
 
     void referToDatastore(String address) {
         references.add(new Reference(address, Overrides.EVERYTHING, true));
+        overriding++;
+    }
+
+    /** Removes a reference whose keys have been found. */
+    void resolve(Reference reference) {
+        if (references.remove(reference) && reference.overrides() != Overrides.NOTHING) {
+            overriding--;
+        }
     }
 
     void include(Section other) {
         entries.addAll(other.entries);
         references.addAll(other.references);
+        overriding += other.overriding;
     }
 }

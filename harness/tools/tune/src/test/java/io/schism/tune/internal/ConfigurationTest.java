@@ -302,6 +302,16 @@ class ConfigurationTest {
     }
 
     @Test
+    void readsAsManyKeysAsTheLimitAllowsWhenEachRefersToAVariable() throws IOException {
+        int keys = InputLimit.CONFIGURATION_KEYS.value() - 5;
+        String text = IntStream.range(0, keys)
+                .mapToObj("ETCD_K%d=$ONE~"::formatted)
+                .collect(Collectors.joining("", "ETCD_ELECTION_TIMEOUT=1000~ONE=1~", ""));
+
+        assertThat(read("etcd", text).otherKeys()).hasSize(keys + 1).containsEntry("ETCD_K" + (keys - 1), "1");
+    }
+
+    @Test
     void listsNoMemberAsAKey() throws IOException {
         assertThat(read("etcd", "five-members.env").otherKeys()).containsOnlyKeys("ETCD_NAME");
     }
