@@ -10,7 +10,6 @@ abstract class EdnCharacters {
     /** Returned by {@link EdnParser#peek} at the end of the input. */
     static final int END = -1;
 
-    static final int MAX_TOKEN_LENGTH = InputLimit.STRING_LENGTH.value();
     static final String BRACKETS = "()[]{}";
 
     final String name;
@@ -76,6 +75,14 @@ abstract class EdnCharacters {
         return error(inputLimit.exceededBy(what) + MalformedHistoryException.LIMIT_HINT);
     }
 
+    /** Returns the length of a string or a symbol, or of its start, and throws if that exceeds the limit. */
+    int boundedLength(int length) {
+        if (length > InputLimit.STRING_LENGTH.value()) {
+            throw beyond(InputLimit.STRING_LENGTH, "a value");
+        }
+        return length;
+    }
+
     private MalformedHistoryException error(String message) {
         String start = "; the malformed operation begins at line " + operationLine + ", column " + operationColumn;
         return MalformedHistoryException.at(name, line, column(), operationLine == 0 ? message : message + start);
@@ -92,17 +99,14 @@ abstract class EdnCharacters {
         int end = position;
         while (true) {
             if (end == limit) {
-                int length = end - position;
-                if (length > MAX_TOKEN_LENGTH) {
-                    throw beyond(InputLimit.STRING_LENGTH, "a value");
-                }
+                int length = boundedLength(end - position);
                 if (!fill(position)) {
                     return length;
                 }
                 end = position + length;
             }
             if (isDelimiter(buffer[end])) {
-                return end - position;
+                return boundedLength(end - position);
             }
             end++;
         }
@@ -159,8 +163,9 @@ abstract class EdnCharacters {
     boolean fill(int from) throws IOException {
         int retainedLength = limit - from;
         if (retainedLength == buffer.length) {
-            buffer =
-                    Arrays.copyOf(buffer, Math.min(retainedLength * 2, Math.max(retainedLength, MAX_TOKEN_LENGTH) + 1));
+            buffer = Arrays.copyOf(
+                    buffer,
+                    Math.min(retainedLength * 2, Math.max(retainedLength, InputLimit.STRING_LENGTH.value()) + 1));
         } else {
             System.arraycopy(buffer, from, buffer, 0, retainedLength);
         }

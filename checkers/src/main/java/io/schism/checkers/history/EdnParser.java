@@ -62,7 +62,8 @@ final class EdnParser extends EdnCharacters {
      * Returns and clears the description of a non-fatal parse error in the values read since the last call. Returns
      * null if there was none.
      */
-    @Nullable String problem() {
+    @Nullable
+    String problem() {
         String pendingProblem = problem;
         problem = null;
         return pendingProblem;
@@ -117,7 +118,8 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** Reads the next value, which must exist. */
-    @Nullable Object value() throws IOException {
+    @Nullable
+    Object value() throws IOException {
         if (++depth > MAX_DEPTH) {
             throw beyond(InputLimit.NESTING, "the nesting");
         }
@@ -186,9 +188,7 @@ final class EdnParser extends EdnCharacters {
         do {
             char next = next("an object that begins with #<");
             open += next == '<' ? 1 : next == '>' ? -1 : 0;
-            if (text.append(next).length() > MAX_TOKEN_LENGTH) {
-                throw beyond(InputLimit.STRING_LENGTH, "a value");
-            }
+            boundedLength(text.append(next).length());
         } while (open > 0);
         return checkObjectReference(text.substring(1, text.length() - 1));
     }
@@ -270,7 +270,8 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** Reads the value of the given map key. */
-    @Nullable Object valueOf(String key) throws IOException {
+    @Nullable
+    Object valueOf(String key) throws IOException {
         if (peek() == '}') {
             throw syntaxError("map key " + MalformedHistoryException.abbreviate(key) + " has no value; add one");
         }
@@ -282,11 +283,8 @@ final class EdnParser extends EdnCharacters {
         int end = start;
         while (true) {
             if (end == limit) {
-                int length = end - start;
                 position = start;
-                if (length > MAX_TOKEN_LENGTH) {
-                    throw beyond(InputLimit.STRING_LENGTH, "a value");
-                }
+                int length = boundedLength(end - start);
                 if (!fill(start)) {
                     throw syntaxError("unterminated string; add the closing quote");
                 }
@@ -306,8 +304,9 @@ final class EdnParser extends EdnCharacters {
             }
             end++;
         }
+        int length = boundedLength(end - start);
         position = end + 1;
-        return interner.string(buffer, start, end - start);
+        return interner.string(buffer, start, length);
     }
 
     /** Reads the rest of a string, starting at its first backslash. */
@@ -315,9 +314,7 @@ final class EdnParser extends EdnCharacters {
         StringBuilder text = new StringBuilder().append(buffer, start, backslash - start);
         position = backslash;
         for (char next = next("a string"); next != '"'; next = next("a string")) {
-            if (text.length() > MAX_TOKEN_LENGTH) {
-                throw beyond(InputLimit.STRING_LENGTH, "a value");
-            }
+            boundedLength(text.length());
             if (next != '\\') {
                 text.append(next);
                 continue;
@@ -334,7 +331,7 @@ final class EdnParser extends EdnCharacters {
                 default -> text.append('\\').append(escape); // a regular expression
             }
         }
-        return interner.string(text.toString());
+        return interner.string(text.substring(0, boundedLength(text.length())));
     }
 
     private char unicode() throws IOException {

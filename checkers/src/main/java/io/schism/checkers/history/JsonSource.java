@@ -79,7 +79,8 @@ final class JsonSource implements OperationSource {
             inOperation = true;
             return fields.read(parser, values, nextIndex++);
         } catch (StreamConstraintsException e) {
-            throw MalformedHistoryException.at(name, start.getLineNr(), start.getColumnNr(), describe(e));
+            JsonLocation value = parser.currentTokenLocation();
+            throw MalformedHistoryException.at(name, value.getLineNr(), value.getColumnNr(), describe(e));
         } catch (JsonProcessingException e) {
             return malformed(start, e);
         } catch (MalformedHistoryException e) {
