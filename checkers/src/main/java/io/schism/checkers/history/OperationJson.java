@@ -3,6 +3,7 @@ package io.schism.checkers.history;
 import io.schism.base.InputException;
 import io.schism.base.spi.json.ValueWriter;
 import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.Texts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -44,7 +45,7 @@ public final class OperationJson {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return text.toString();
+        return Texts.encodable(text.toString());
     }
 
     /**
@@ -166,7 +167,8 @@ public final class OperationJson {
          * Returns and clears the description of a duplicate map key in the values read since the last call. Returns
          * null if there was none.
          */
-        @Nullable String problem() {
+        @Nullable
+        String problem() {
             String pendingProblem = problem;
             problem = null;
             return pendingProblem;
@@ -188,7 +190,8 @@ public final class OperationJson {
         }
 
         /** Reads the value at the parser's current token and leaves the parser on the value's last token. */
-        @Nullable Object read(JsonParser parser) throws IOException {
+        @Nullable
+        Object read(JsonParser parser) throws IOException {
             JsonToken token = parser.currentToken();
             return switch (token) {
                 case VALUE_NULL -> null;

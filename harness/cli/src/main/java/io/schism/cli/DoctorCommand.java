@@ -10,6 +10,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
+import io.schism.cli.spi.console.SafeWriter;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
@@ -106,10 +107,10 @@ final class DoctorCommand extends Subcommand {
             machine.forEach(finding -> out.print(line(finding)));
             String machines =
                     hosts.isEmpty() ? "" : " --env " + selected.get(0).name() + " --hosts " + String.join(",", hosts);
-            out.println(
-                    all
-                            ? ""
-                            : "\nTo check every fault: " + CommandLine.schism(List.of("doctor")) + machines + " --all");
+            out.println();
+            if (!all) {
+                out.println("To check every fault: " + CommandLine.schism(List.of("doctor")) + machines + " --all");
+            }
         }
         out.flush();
         if (all) {
@@ -219,7 +220,7 @@ final class DoctorCommand extends Subcommand {
     private static void print(PrintWriter out, String about, List<DoctorCheck> findings) {
         for (DoctorCheck finding : findings) {
             record Line(String about, String name, boolean available, String message) {}
-            out.println(Json.line(new Line(about, finding.name(), finding.passed(), finding.message())));
+            out.print(Json.line(new Line(about, finding.name(), finding.passed(), finding.message())) + "\n");
         }
     }
 
@@ -229,7 +230,7 @@ final class DoctorCommand extends Subcommand {
                 "%3s  %-9s %s%n",
                 finding.passed() ? "yes" : "no",
                 finding.name(),
-                finding.message().lines().findFirst().orElse(""));
+                SafeWriter.line(finding.message().lines().findFirst().orElse("")));
     }
 
     /**

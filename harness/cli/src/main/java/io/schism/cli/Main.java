@@ -223,7 +223,7 @@ public final class Main implements Runnable, Subcommand.Root {
 
     /** Prints one line when a library thread dies, for example during cleanup after Docker has stopped. */
     private static void unhandled(Thread thread, Throwable e) {
-        System.err.println(SafeWriter.escape("schism: " + thread.getName() + " failed with " + Linkage.describe(e)));
+        System.err.println(SafeWriter.line("schism: " + thread.getName() + " failed with " + Linkage.describe(e)));
         if (System.getenv(TRACE) != null) {
             e.printStackTrace();
         }
@@ -269,7 +269,7 @@ public final class Main implements Runnable, Subcommand.Root {
             if (e instanceof AdapterException adapter) {
                 adapter.adapterTrace()
                         .lines()
-                        .forEach(frame -> line.getErr().println(SafeWriter.escape(frame.replace("\t", "    "))));
+                        .forEach(frame -> line.getErr().println(SafeWriter.line(frame.replace("\t", "    "))));
                 line.getErr().flush();
             }
             return ExitCode.USAGE.number();
@@ -279,7 +279,7 @@ public final class Main implements Runnable, Subcommand.Root {
             String[] lines = String.valueOf(e.getMessage()).split("\\R", 2);
             printError(line.getErr(), lines[0]);
             if (lines.length > 1) {
-                line.getErr().println(SafeWriter.escape(lines[1].indent(2).stripTrailing()));
+                lines[1].indent(2).stripTrailing().lines().map(SafeWriter::line).forEach(line.getErr()::println);
                 line.getErr().flush();
             }
             return ExitCode.HARNESS.number();
@@ -303,7 +303,7 @@ public final class Main implements Runnable, Subcommand.Root {
     }
 
     private static void printError(PrintWriter err, String message) {
-        err.println("schism: " + SafeWriter.escape(message.replaceAll("\\s*\\R\\s*", " ")));
+        err.println("schism: " + SafeWriter.line(message.replaceAll("\\s*\\R\\s*", " ")));
         err.flush();
     }
 

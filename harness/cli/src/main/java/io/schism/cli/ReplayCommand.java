@@ -112,7 +112,11 @@ final class ReplayCommand extends Subcommand {
                 new ReplaySeries(recording, binary, against, once ? Optional.empty() : Optional.of(times), progress);
         try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
             ReplaySeries.Result result = replays.run();
-            (json ? List.of(StoredJson.line(result.json())) : result.lines()).forEach(out()::println);
+            if (json) {
+                printDocument(StoredJson.line(result.json()));
+            } else {
+                result.lines().forEach(out()::println);
+            }
             out().flush();
             return ExitCode.of(result.verdict()).number();
         }

@@ -19,6 +19,7 @@ import io.schism.api.workload.ModelWorkload;
 import io.schism.base.InputException;
 import io.schism.base.spi.linkage.Linkage;
 import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.ConsoleText;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -452,7 +453,7 @@ public final class ClusterTest {
             return Secrets.mask(summary);
         }
         return Secrets.mask(Stream.concat(verdict.rejected().stream(), verdict.accepted().stream())
-                .map(decision -> decision.describe() + "\n")
+                .map(decision -> ConsoleText.line(Secrets.mask(decision.describe())) + "\n")
                 .collect(Collectors.joining("", summary + "\n", "")));
     }
 }

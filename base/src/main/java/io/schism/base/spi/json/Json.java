@@ -1,5 +1,6 @@
 package io.schism.base.spi.json;
 
+import io.schism.base.spi.text.Texts;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,13 +74,13 @@ public final class Json {
     }
 
     /**
-     * Serializes a value with the given writer.
+     * Serializes a value with the given writer, as text that UTF-8 can hold.
      *
      * @throws IllegalArgumentException if the value has no JSON form
      */
     public static String write(ObjectWriter writer, @Nullable Object value) {
         try {
-            return writer.writeValueAsString(value);
+            return Texts.encodable(writer.writeValueAsString(value));
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("cannot serialize the value as JSON: " + e.getOriginalMessage(), e);
         }

@@ -1,15 +1,68 @@
 package io.schism.base.spi.text;
 
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Makes text fit a line: shortens it, wraps it, and removes what would act on a terminal. Stateless. */
 public final class Texts {
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}\\x{FFFE}\\x{FFFF}]");
     private static final Pattern TERMINAL_CODE = Pattern.compile("\\e\\[[0-?]*+[ -/]*+[@-~]");
 
+    /** Longer than any line of Schism's own, such as a list of all faults. */
+    private static final int LONGEST_LINE = 4_000;
+
+    private static final int ABRIDGED_END = 300;
+    private static final int ABRIDGED_WORD_END = 30;
+    private static final Pattern LONG_WORD = Pattern.compile("\\S{100,}+");
+
     private Texts() {}
+
+    /**
+     * Returns a text of at most {@value #LONGEST_LINE} chars unchanged. A longer one loses the middle of each long word,
+     * which leaves a sentence about large values readable, and then its own middle if it would still fill many rows.
+     */
+    public static String abridge(String text) {
+        if (text.length() <= LONGEST_LINE) {
+            return text;
+        }
+        String shortWords = LONG_WORD
+                .matcher(text)
+                .replaceAll(word -> Matcher.quoteReplacement(ends(word.group(), ABRIDGED_WORD_END)));
+        return ends(shortWords, ABRIDGED_END);
+    }
+
+    private static String ends(String text, int length) {
+        return text.length() <= 2 * length ? text : head(text, length) + "…" + tail(text, length);
+    }
+
+    /**
+     * Replaces each half of a surrogate pair that stands alone with its JSON escape. UTF-8 has no bytes for it, so a
+     * writer would fail, or write the same {@code ?} for different texts.
+     */
+    public static String encodable(String text) {
+        return escape(text, character -> false);
+    }
+
+    /** Like {@link #encodable}, but also escapes the selected chars. */
+    public static String escape(String text, IntPredicate selected) {
+        StringBuilder escaped = new StringBuilder(0);
+        int copied = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            boolean alone = Character.isSurrogate(next) && !splitsPair(text, i) && !splitsPair(text, i + 1);
+            if (alone || selected.test(next)) {
+                escaped.append(text, copied, i)
+                        .append("\\u")
+                        .append(HexFormat.of().toHexDigits(next));
+                copied = i + 1;
+            }
+        }
+        return copied == 0 ? text : escaped.append(text, copied, text.length()).toString();
+    }
 
     /**
      * Keeps at most {@code length} chars of a text, and appends {@code …} if it had more. Never splits a surrogate
@@ -52,12 +105,12 @@ public final class Texts {
         return replaceControls(text, '\uFFFD');
     }
 
-    /** Collapses white space, and {@linkplain #markControls marks} the other control characters. */
+    /** Collapses white space, {@linkplain #markControls marks} the other control characters, and {@link #abridge}s. */
     public static String oneLine(String text) {
-        return markControls(text.replaceAll("\\s+", " "));
+        return markControls(abridge(text.replaceAll("\\s+", " ")));
     }
 
-    /** Replaces each control or format character with a mark. */
+    /** Replaces each control or format character with a mark. Line separators and whatever XML forbids count as such. */
     public static String replaceControls(String text, char mark) {
         return CONTROL.matcher(text).replaceAll("\\" + mark);
     }

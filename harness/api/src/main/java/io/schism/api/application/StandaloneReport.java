@@ -3,6 +3,7 @@ package io.schism.api.application;
 import io.schism.api.application.CasePlayer.Counterexample;
 import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.spi.request.RequestOutcomes;
+import io.schism.base.spi.text.ConsoleText;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
@@ -207,6 +208,6 @@ public final class StandaloneReport {
 
     @Override
     public String toString() {
-        return String.join(System.lineSeparator(), lines);
+        return ConsoleText.lines(lines.stream());
     }
 }

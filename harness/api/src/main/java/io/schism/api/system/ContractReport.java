@@ -1,6 +1,8 @@
 package io.schism.api.system;
 
 import io.schism.api.spi.contract.Contract;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.ConsoleText;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -35,7 +37,7 @@ public record ContractReport(List<Result> results) {
         @Override
         public String toString() {
             String label = status == Status.FAILED ? "FAILED" : status.name().toLowerCase(Locale.ROOT);
-            return String.format(Locale.ROOT, "%-8s %-13s %s", label, id, message);
+            return ConsoleText.line(String.format(Locale.ROOT, "%-8s %-13s %s", label, id, Secrets.mask(message)));
         }
     }
 

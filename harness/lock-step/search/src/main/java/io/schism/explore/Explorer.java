@@ -3,6 +3,7 @@ package io.schism.explore;
 import io.schism.api.application.Application;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.base.InputException;
+import io.schism.base.spi.text.ConsoleText;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
@@ -269,6 +270,6 @@ public final class Explorer {
         also.ifPresent(violation -> lines.add("also: " + violation));
         schedule.ifPresent(file -> lines.add("schedule: " + file));
         lines.add("report: " + outcome.directory().resolve("report.html"));
-        throw new AssertionError(String.join(System.lineSeparator(), lines));
+        throw new AssertionError(ConsoleText.lines(lines.stream()));
     }
 }

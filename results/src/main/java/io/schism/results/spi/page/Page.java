@@ -3,6 +3,7 @@ package io.schism.results.spi.page;
 import io.schism.base.spi.file.ResourceText;
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.store.StoredJson;
 import java.io.StringReader;
@@ -156,7 +157,7 @@ public final class Page {
                 + "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
                 + "<meta name=\"color-scheme\" content=\"light dark\">\n"
                 + "<title>" + Formats.xml(title) + "</title>\n<style>" + style + "</style>\n</head>\n<body>\n"
-                + body + "\n" + elements + "</body>\n</html>\n";
+                + Texts.encodable(body) + "\n" + elements + "</body>\n</html>\n";
     }
 
     private static String hash(String text) {

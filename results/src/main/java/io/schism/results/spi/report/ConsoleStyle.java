@@ -1,5 +1,6 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.ConsoleText;
 import io.schism.base.spi.text.Texts;
 import io.schism.checkers.Verdict;
 import java.util.ArrayList;
@@ -45,18 +46,19 @@ record ConsoleStyle(boolean colours) {
 
     /** Returns a label and text that is not wrapped. */
     String line(String label, String text) {
-        return pad(label) + Texts.markControls(text.stripTrailing());
+        return ConsoleText.withoutCommands(pad(label) + Texts.markControls(Texts.abridge(text.stripTrailing())));
     }
 
-    /** Returns a command without wrapping it, so that it can be copied. */
+    /** Returns a command without wrapping or abridging it, so that it can be copied. */
     String command(String label, String command) {
-        return pad(label) + styled(BOLD, Texts.oneLine(command).stripTrailing());
+        return ConsoleText.withoutCommands(
+                pad(label) + styled(BOLD, Texts.blankControls(command).stripTrailing()));
     }
 
     private List<String> wrap(String label, List<String> words, String style) {
         List<String> lines = new ArrayList<>(Texts.wrap(words, WIDTH - INDENT));
         for (int i = 0; i < lines.size(); i++) {
-            lines.set(i, pad(i == 0 ? label : "") + styled(style, lines.get(i)));
+            lines.set(i, pad(i == 0 ? label : "") + styled(style, ConsoleText.withoutCommands(lines.get(i))));
         }
         return lines;
     }

@@ -1,5 +1,6 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Texts;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,6 +9,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
@@ -102,13 +105,13 @@ public final class JunitXml {
         boolean failed = testCase.outcome() == CaseStatus.FAILURE || testCase.outcome() == CaseStatus.ERROR;
         if (testCase.outcome() != CaseStatus.PASSED) {
             xml.writeStartElement(testCase.outcome().name().toLowerCase(Locale.ROOT));
-            xml.writeAttribute("message", clean(testCase.reason()));
-            xml.writeCharacters(failed ? clean(testCase.text()) : "");
+            xml.writeAttribute("message", Texts.oneLine(testCase.reason()));
+            xml.writeCharacters(failed ? lines(testCase.text()) : "");
             xml.writeEndElement();
         }
         if (!failed) {
             xml.writeStartElement("system-out");
-            xml.writeCharacters(clean(testCase.text()));
+            xml.writeCharacters(lines(testCase.text()));
             xml.writeEndElement();
         }
         xml.writeEndElement();
@@ -121,6 +124,10 @@ public final class JunitXml {
 
     private static String seconds(Duration time) {
         return String.format(Locale.ROOT, "%.3f", time.toMillis() / 1000.0);
+    }
+
+    private static String lines(String text) {
+        return clean(Stream.of(text.split("\n", -1)).map(Texts::abridge).collect(Collectors.joining("\n")));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.schism.results.spi.report;
 
 import static io.schism.results.spi.report.MarkdownText.escape;
 
+import io.schism.base.spi.text.ConsoleText;
 import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.result.Opening;
@@ -36,7 +37,8 @@ public final class OpeningText {
     }
 
     static String title(Opening opening, String subject, ConsoleStyle style) {
-        return style.verdict(opening.color(), Texts.oneLine(opening.title())) + after(subject);
+        return ConsoleText.withoutCommands(
+                style.verdict(opening.color(), Texts.oneLine(opening.title())) + after(subject));
     }
 
     static List<String> reason(Opening opening, ConsoleStyle style) {

@@ -2,6 +2,7 @@ package io.schism.results.spi.store;
 
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.Texts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -30,7 +31,8 @@ public final class AtomicFile {
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.WRITE)) {
                 partial = Optional.of(Owned.recognized(temporary, truncated -> true)); // all its content is ours
-                ByteBuffer bytes = ByteBuffer.wrap(Secrets.mask(text).getBytes(StandardCharsets.UTF_8));
+                ByteBuffer bytes =
+                        ByteBuffer.wrap(Texts.encodable(Secrets.mask(text)).getBytes(StandardCharsets.UTF_8));
                 while (bytes.hasRemaining()) {
                     channel.write(bytes);
                 }

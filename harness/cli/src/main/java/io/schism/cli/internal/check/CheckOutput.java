@@ -123,9 +123,8 @@ interface CheckOutput {
                     : Formats.decimal(millis / 1000, 2) + " s";
         }
 
-        /** Prints one indented line. A line break in a value must not start a line that looks like a verdict. */
         private void detail(String text) {
-            out.println(INDENT + text.replace("\n", "\\n"));
+            out.println(INDENT + text);
         }
 
         /** Prints the first violations, starting with the worst finding, or else the reason. */
@@ -161,7 +160,7 @@ interface CheckOutput {
             try (JsonGenerator generator = JSON.createGenerator(line)) {
                 write(generator, checked);
             }
-            out.println(line);
+            out.print(line + "\n");
             out.flush();
         }
 

@@ -78,7 +78,7 @@ public final class ProgressLine implements AutoCloseable {
             erase();
             // With wrapping off, a terminal shows the last character of an overlong line in its last column. Make that
             // character a space.
-            SafeWriter.printTrusted(out, NO_WRAP + SafeWriter.escape(text) + " " + WRAP);
+            SafeWriter.printTrusted(out, NO_WRAP + SafeWriter.line(text) + " " + WRAP);
             shown = true;
         } else {
             out.println(text);

@@ -1,14 +1,14 @@
 package io.schism.cli.spi.console;
 
 import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.ConsoleText;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.util.Locale;
 
 /**
- * The writer through which every command prints. It shows control characters as JSON escapes, so that text from a
- * history or a tested system cannot move the cursor, change colors or send commands to the terminal. JSON output keeps
- * its meaning. Line feeds and tabs are not escaped. Thread-safe.
+ * The writer through which every command prints. It masks secrets, and {@linkplain ConsoleText escapes} what would act
+ * on the console. {@code println} prints exactly one line of bounded length, so it suits any text from a history or a
+ * tested system. {@code print} keeps line breaks and cuts nothing, so use it for JSON and other documents. Thread-safe.
  */
 public final class SafeWriter extends PrintWriter {
     private final PrintWriter target;
@@ -31,24 +31,20 @@ public final class SafeWriter extends PrintWriter {
         }
     }
 
-    /**
-     * Returns the text with its secrets masked, and with C0, C1 and bidirectional control characters escaped, except
-     * line feeds and tabs.
-     */
-    public static String escape(String raw) {
-        String text = Secrets.maskOutput(raw);
-        StringBuilder escaped = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char next = text.charAt(i);
-            boolean lineEnd = next == '\n' || (next == '\r' && text.startsWith("\n", i + 1));
-            boolean bidirectional = (next >= 0x202a && next <= 0x202e) || (next >= 0x2066 && next <= 0x2069);
-            if (bidirectional || (Character.isISOControl(next) && !lineEnd && next != '\t')) {
-                escaped.append(String.format(Locale.ROOT, "\\u%04x", (int) next));
-            } else {
-                escaped.append(next);
-            }
-        }
-        return escaped.toString();
+    /** Returns a text with its secrets masked, as one {@linkplain ConsoleText#line line}. */
+    public static String line(String text) {
+        return ConsoleText.line(Secrets.maskOutput(text));
+    }
+
+    /** Prints a text as one {@link #line}, whatever it holds. */
+    @Override
+    public void println(String text) {
+        super.println(line(text));
+    }
+
+    @Override
+    public void println(Object value) {
+        println(String.valueOf(value));
     }
 
     @Override
@@ -65,7 +61,7 @@ public final class SafeWriter extends PrintWriter {
 
         @Override
         public void write(char[] buffer, int offset, int length) {
-            target.write(escape(new String(buffer, offset, length)));
+            target.write(ConsoleText.escape(Secrets.maskOutput(new String(buffer, offset, length))));
         }
 
         @Override

@@ -46,6 +46,13 @@ public abstract class Subcommand implements Callable<Integer> {
         return new SafeWriter(spec.commandLine().getErr());
     }
 
+    /** Prints a text that must keep its lines and its length, such as JSON, and a line break. */
+    protected final void printDocument(String text) {
+        PrintWriter out = out();
+        out.print(text);
+        out.println();
+    }
+
     /** Prints text that contains Schism's own escape sequences. Any external text in it must already be sanitized. */
     protected final void printTrusted(String text) {
         PrintWriter out = out();

@@ -1,6 +1,7 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.ConsoleText;
 import io.schism.results.spi.report.OpeningText;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
@@ -30,6 +31,6 @@ public final class PassedTest {
         tolerated.forEach(failure -> lines.add("  failure  " + failure));
         run.notes().forEach(note -> lines.add("  note     " + note));
         lines.add("  report   " + directory.toAbsolutePath().resolve("report.html"));
-        System.out.println(Secrets.mask(String.join(System.lineSeparator(), lines)));
+        System.out.println(ConsoleText.lines(lines.stream().map(Secrets::mask)));
     }
 }

@@ -169,7 +169,7 @@ public final class ExploreCommand extends LockStepCommand {
             }
         }
         if (json) {
-            out().println(StoredJson.line(ExploreJson.of(result)));
+            printDocument(StoredJson.line(ExploreJson.of(result)));
         } else {
             new ExploreOutput(out())
                     .print(result, target.application().isPresent(), schedule -> replayCommand(test, schedule));

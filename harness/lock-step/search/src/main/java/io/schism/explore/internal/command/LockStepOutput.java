@@ -1,5 +1,6 @@
 package io.schism.explore.internal.command;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
@@ -52,7 +53,7 @@ record LockStepOutput(PrintWriter out) {
 
     /** Prints a label and a text, which is wrapped. Prints nothing if the text is empty. */
     void row(String label, String text) {
-        Matcher line = LINE.matcher(text);
+        Matcher line = LINE.matcher(Texts.oneLine(text));
         for (String prefix = label; line.find(); prefix = "") {
             command(prefix, line.group());
         }
@@ -60,7 +61,7 @@ record LockStepOutput(PrintWriter out) {
 
     /** Prints an item of a list below a row. */
     void item(String text) {
-        Matcher line = ITEM_LINE.matcher(text);
+        Matcher line = ITEM_LINE.matcher(Texts.oneLine(text));
         for (String bullet = "- "; line.find(); bullet = "  ") {
             command("", bullet + line.group());
         }

@@ -2,6 +2,7 @@ package io.schism.maelstrom.internal.bus;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,8 @@ final class TrafficLog implements AutoCloseable {
 
     /** Opens the log file. Until then, messages are only counted. */
     synchronized void open(Path path) throws IOException {
-        file = Files.newBufferedWriter(path, StandardCharsets.UTF_8);
+        // Unlike Files.newBufferedWriter, this does not fail at half a surrogate pair.
+        file = new BufferedWriter(new OutputStreamWriter(Files.newOutputStream(path), StandardCharsets.UTF_8));
     }
 
     /** Returns the number of messages sent between nodes, or between nodes and services. */

@@ -1,6 +1,7 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
@@ -252,7 +253,7 @@ public final class SteppedPlay implements AutoCloseable {
         try {
             return Files.writeString(
                     Files.createDirectories(directory).resolve(number + ".schedule"),
-                    schedule,
+                    Texts.encodable(schedule),
                     StandardOpenOption.CREATE_NEW);
         } catch (IOException e) {
             throw new EnvironmentException("cannot save the steps in " + directory + " (" + e + "); see --runs", e);

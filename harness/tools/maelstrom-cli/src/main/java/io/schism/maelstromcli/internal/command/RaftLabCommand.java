@@ -120,7 +120,7 @@ final class RaftLabCommand extends Subcommand {
         LabReport report = new LabReport(cases, run(lab, cases));
         lab.warnings().forEach(this::progress);
         if (json) {
-            print(List.of(Json.indented(report.toJson())));
+            printDocument(Json.indented(report.toJson()));
         } else {
             print(report.conclusion());
             List<String> serve =

@@ -6,6 +6,7 @@ import io.schism.base.spi.input.InputValue;
 import io.schism.base.spi.input.Spelling;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.TextFiles;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -218,8 +219,14 @@ public final class BaselineFile {
     /** Returns the lines of an entry. A JSON value is also a YAML value. */
     private static String block(KnownBug entry) {
         return entry.toMap().entrySet().stream()
-                .map(member -> member.getKey() + ": " + Json.line(member.getValue()))
+                .map(member ->
+                        member.getKey() + ": " + Texts.escape(Json.line(member.getValue()), BaselineFile::needsEscape))
                 .collect(Collectors.joining("\n  ", "- ", "\n"));
+    }
+
+    /** Returns whether YAML forbids a character that JSON allows, or takes it for a line break. */
+    private static boolean needsEscape(int character) {
+        return Character.isISOControl(character) || character == 0x2028 || character == 0x2029 || character >= 0xFFFE;
     }
 
     /** Stores the baseline that a campaign used in its directory. */

@@ -228,7 +228,7 @@ public final class NightlyCommand extends Subcommand {
         if (writePlan.isPresent()) {
             String description = campaign.writePlan(writePlan.get());
             if (!noSummary) {
-                out.println(description);
+                printDocument(description);
             }
             return ExitCode.VALID.number();
         }

@@ -47,7 +47,8 @@ class BaselineFileTest {
 
     @Test
     void readsBackWhatWasAdded() {
-        KnownBug entry = KnownBug.of("012345e7", "a \"quoted\": reason\n# on two lines")
+        KnownBug entry = KnownBug.of(
+                        "012345e7", "a \"quoted\": reason\n# on two lines \0\u0085\u009b\u2028\ud800\uffff.")
                 .with("faults", List.of("power", "kill@all"));
 
         BaselineFile.add(file, List.of(entry));

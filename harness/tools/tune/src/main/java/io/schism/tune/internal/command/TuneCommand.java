@@ -502,8 +502,7 @@ public final class TuneCommand extends Subcommand {
 
     /** Prints the result and returns its exit code. */
     private int print(Verdict verdict, String result) {
-        out().println(result.stripTrailing());
-        out().flush();
+        printDocument(result.stripTrailing());
         return ExitCode.of(verdict).number();
     }
 
