@@ -62,8 +62,7 @@ final class EdnParser extends EdnCharacters {
      * Returns and clears the description of a non-fatal parse error in the values read since the last call. Returns
      * null if there was none.
      */
-    @Nullable
-    String problem() {
+    @Nullable String problem() {
         String pendingProblem = problem;
         problem = null;
         return pendingProblem;
@@ -118,8 +117,7 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** Reads the next value, which must exist. */
-    @Nullable
-    Object value() throws IOException {
+    @Nullable Object value() throws IOException {
         if (++depth > MAX_DEPTH) {
             throw beyond(InputLimit.NESTING, "the nesting");
         }
@@ -270,8 +268,7 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** Reads the value of the given map key. */
-    @Nullable
-    Object valueOf(String key) throws IOException {
+    @Nullable Object valueOf(String key) throws IOException {
         if (peek() == '}') {
             throw syntaxError("map key " + MalformedHistoryException.abbreviate(key) + " has no value; add one");
         }

@@ -35,8 +35,7 @@ final class Lines {
      *
      * @throws MalformedHistoryException if the line is too long
      */
-    @Nullable
-    String next() throws IOException {
+    @Nullable String next() throws IOException {
         String line = in.readLine();
         pending = 0;
         if (line == null) {

@@ -167,8 +167,7 @@ public final class OperationJson {
          * Returns and clears the description of a duplicate map key in the values read since the last call. Returns
          * null if there was none.
          */
-        @Nullable
-        String problem() {
+        @Nullable String problem() {
             String pendingProblem = problem;
             problem = null;
             return pendingProblem;
@@ -190,8 +189,7 @@ public final class OperationJson {
         }
 
         /** Reads the value at the parser's current token and leaves the parser on the value's last token. */
-        @Nullable
-        Object read(JsonParser parser) throws IOException {
+        @Nullable Object read(JsonParser parser) throws IOException {
             JsonToken token = parser.currentToken();
             return switch (token) {
                 case VALUE_NULL -> null;

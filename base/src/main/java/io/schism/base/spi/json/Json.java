@@ -2,6 +2,8 @@ package io.schism.base.spi.json;
 
 import io.schism.base.spi.text.Texts;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -14,6 +16,7 @@ import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 import shaded.schism.com.fasterxml.jackson.core.JsonParser;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 import shaded.schism.com.fasterxml.jackson.core.type.TypeReference;
+import shaded.schism.com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import shaded.schism.com.fasterxml.jackson.databind.DeserializationContext;
 import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
 import shaded.schism.com.fasterxml.jackson.databind.JsonDeserializer;
@@ -80,10 +83,26 @@ public final class Json {
      */
     public static String write(ObjectWriter writer, @Nullable Object value) {
         try {
-            return Texts.encodable(writer.writeValueAsString(value));
+            String json = writer.writeValueAsString(value);
+            return Texts.encodable(json).equals(json) ? json : Texts.encodable(withReadableNames(writer, value));
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("cannot serialize the value as JSON: " + e.getOriginalMessage(), e);
         }
+    }
+
+    private static String withReadableNames(ObjectWriter writer, @Nullable Object value) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator generator = new JsonGeneratorDelegate(writer.createGenerator(text), false) {
+            @Override
+            public void writeFieldName(String name) throws IOException {
+                super.writeFieldName(ValueWriter.readableName(name));
+            }
+        }) {
+            writer.writeValue(generator, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
     }
 
     /**

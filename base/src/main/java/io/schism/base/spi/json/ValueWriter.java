@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
-import shaded.schism.com.fasterxml.jackson.core.json.UTF8JsonGenerator;
 
 /** Writes the values of a history as JSON. Stateless. */
 public final class ValueWriter {
@@ -37,7 +36,7 @@ public final class ValueWriter {
         } else if (value instanceof Map<?, ?> map) {
             generator.writeStartObject();
             for (Map.Entry<?, ?> entry : map.entrySet()) {
-                generator.writeFieldName(name(generator, entry.getKey()));
+                generator.writeFieldName(name(entry.getKey()));
                 write(generator, entry.getValue());
             }
             generator.writeEndObject();
@@ -52,19 +51,18 @@ public final class ValueWriter {
         }
     }
 
-    private static String name(JsonGenerator generator, @Nullable Object key) {
+    private static String name(@Nullable Object key) {
         if (key instanceof String text) {
-            String masked = Secrets.mask(text);
-            return generator instanceof UTF8JsonGenerator ? readableFromBytes(masked) : masked;
+            return readableName(Secrets.mask(text));
         }
         throw new IllegalArgumentException("map key " + key + " cannot be written to a history; use a String");
     }
 
     /**
-     * Jackson's parser of bytes rejects a name with half a surrogate pair, so the name holds the text of its escape. A
+     * Jackson's parsers reject a name with half a surrogate pair, so the name holds the text of its escape. A
      * name that already has such text has those backslashes doubled, which keeps different names different.
      */
-    private static String readableFromBytes(String name) {
+    static String readableName(String name) {
         return Texts.encodable(
                 name.indexOf('\\') < 0 ? name : BEFORE_SURROGATE.matcher(name).replaceAll("$0$0"));
     }

@@ -4,9 +4,7 @@ import io.schism.checkers.Verdict;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.run.RunInfo;
-import java.io.FileReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +47,7 @@ public record RunSummary(
         String reason = "";
         if (Files.isRegularFile(run.verdictFile())) {
             verdict = Verdict.UNKNOWN; // a damaged file must not count as a pass
-            try (JsonParser parser =
-                    FACTORY.createParser(new FileReader(run.verdictFile().toFile(), StandardCharsets.UTF_8))) {
+            try (JsonParser parser = FACTORY.createParser(run.verdictFile().toFile())) {
                 reason = DAMAGED_VERDICT;
                 parser.nextToken();
                 while (parser.nextToken() == JsonToken.FIELD_NAME) {
