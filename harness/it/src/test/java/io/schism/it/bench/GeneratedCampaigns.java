@@ -29,9 +29,13 @@ final class GeneratedCampaigns {
     /** Writes the campaign of a date into a directory of that name. */
     void write(Path parent, LocalDate date) throws IOException {
         Path campaign = Files.createDirectories(parent.resolve(date.toString()));
-        for (String file : List.of("baseline.jsonl", "nightly.yaml", "shard.json", "summary.json", "targets.jsonl")) {
+        for (String file : List.of("baseline.jsonl", "nightly.yaml", "summary.json", "targets.jsonl")) {
             Files.copy(stored.resolve(file), campaign.resolve(file));
         }
+        // Only a shard that has not finished needs no digests.
+        ObjectNode shard = parse(Files.readString(stored.resolve("shard.json"))).put("resumable", true);
+        shard.putObject("holds").put("runs", RUNS);
+        Files.writeString(campaign.resolve("shard.json"), shard + "\n");
         ObjectNode plan = parse(Files.readString(stored.resolve("plan.json")));
         Files.writeString(campaign.resolve("plan.json"), plan.put("name", date.toString()) + "\n");
 

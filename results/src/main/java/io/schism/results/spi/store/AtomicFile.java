@@ -21,7 +21,7 @@ public final class AtomicFile {
 
     /** Creates or replaces the file, with its secrets masked. */
     public static void write(Path file, String text) {
-        Path temporary = file.resolveSibling("." + file.getFileName() + ".part");
+        Path temporary = temporaryFor(file);
         boolean interrupted = Thread.interrupted(); // it would close the channel
         Optional<Owned> partial = Optional.empty();
         try {
@@ -53,6 +53,20 @@ public final class AtomicFile {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** Creates or replaces {@code file} as a copy. The next copy reuses what an interrupted one has left beside it. */
+    public static void copy(Path source, Path file) throws IOException {
+        Path temporary = temporaryFor(file);
+        Files.copy(source, temporary, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+        try (FileChannel channel = FileChannel.open(temporary)) {
+            channel.force(true);
+        }
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static Path temporaryFor(Path file) {
+        return file.resolveSibling("." + file.getFileName() + ".part");
     }
 
     /**

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 final class HarnessImage {
     /** The command-line tools that the reaper and the FUSE disks need. */
     private static final List<String> TOOLS =
-            List.of("sleep", "cat", "kill", "mkdir", "cp", "rm", "rmdir", "mv", "ls", "env", "setsid", "ps");
+            List.of("sleep", "cat", "kill", "mkdir", "cp", "rm", "rmdir", "mv", "ls", "env", "setsid", "ps", "tee");
 
     /** The tools that are included if this machine has them: for the CronJob, for kubectl cp, and for disk faults. */
     private static final List<String> OPTIONAL_TOOLS = List.of("kubectl", "tar", "umount");

@@ -242,6 +242,7 @@ public final class CampaignAssessment {
                 Stream.concat(Stream.of(kind.representative()), runs.stream())
                         .filter(run -> run.plannedTest()
                                 && !run.rehearsal()
+                                && !run.lostResult()
                                 && run.fingerprints().contains(kind.id()))
                         .findFirst()
                         .ifPresent(run -> selected.put(kind.id(), run));

@@ -6,12 +6,14 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.format.RunsIndex;
+import io.schism.nightly.internal.store.CampaignContents;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.IndexFile;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -20,13 +22,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reduces the runs of one campaign to {@link IndexedRun}s, and keeps those in its index. */
 public final class CampaignIndex {
-    private static final IndexFile<RunsIndex> FILE =
-            new IndexFile<>("runs.jsonl", RunsIndex.class, RunsIndex.VERSION, List.of(CampaignDirectory.RUNS_FILE));
-
     /** A baseline changes only the status of a decision, so any gate shows which decisions a run has. */
     private static final Gate ANY_GATE = new Gate(Baseline.EMPTY, LocalDate.EPOCH, 0);
 
@@ -46,10 +46,15 @@ public final class CampaignIndex {
      * Returns the runs of a campaign, oldest first.
      *
      * @param stores whether to store an index that had to be rebuilt
-     * @throws RunStoreException if {@code campaign.jsonl} is unreadable or damaged
+     * @throws RunStoreException if {@code campaign.jsonl} is unreadable or damaged, or the campaign has lost a record
      */
     public static List<IndexedRun> read(CampaignDirectory campaign, boolean stores) {
-        return runsIn(FILE.get(campaign, () -> new CampaignIndex(campaign).index(), stores), campaign);
+        // The stored index also stands for the verification, so it depends on every file which that reads.
+        List<String> sources = Stream.concat(CampaignContents.HISTORY.stream(), CampaignContents.STATEMENTS.stream())
+                .filter(name -> Files.exists(campaign.path().resolve(name)))
+                .toList();
+        IndexFile<RunsIndex> file = new IndexFile<>("runs.jsonl", RunsIndex.class, RunsIndex.VERSION, sources);
+        return runsIn(file.get(campaign, () -> new CampaignIndex(campaign).index(), stores), campaign);
     }
 
     /** Reduces runs whose records are at hand. */
@@ -59,6 +64,8 @@ public final class CampaignIndex {
     }
 
     private RunsIndex index() {
+        // A directory keeps the runs that it has read, and this one must not.
+        new CampaignContents(CampaignDirectory.at(campaign.path())).verify(CampaignContents.HISTORY);
         List<RunsIndex.Run> rows = new ArrayList<>();
         campaign.forEachRun((run, offset) -> rows.add(row(run, offset)));
         return with(rows);

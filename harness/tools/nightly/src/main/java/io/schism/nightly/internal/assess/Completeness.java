@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides whether a campaign tested enough for the absence of failures to count. Immutable. */
 public final class Completeness {
@@ -52,6 +53,7 @@ public final class Completeness {
         List<String> clauses = new ArrayList<>();
         shortfall().ifPresent(clauses::add);
         canaryProblem().ifPresent(clauses::add);
+        describeLosses().ifPresent(clauses::add);
         if (hasUnresolvedStall()) {
             clauses.add("a run stalled beside others, and has no conclusive retry; lower --jobs");
         }
@@ -107,7 +109,20 @@ public final class Completeness {
         return (unknown().size() - unknownOnBoth()) * 100.0 <= maxUnknown * lastAttempts.size()
                 && (unknown().size() + intermittent()) * 100.0 <= maxInTotal * lastAttempts.size()
                 && undecidedTargets().isEmpty()
+                && describeLosses().isEmpty()
                 && !hasUnresolvedStall();
+    }
+
+    /** Names the runs whose result was lost. Each may have seen a violation, so none is tolerated. */
+    private Optional<String> describeLosses() {
+        List<CampaignRun> lost = Stream.concat(runs.stream(), canaries.stream())
+                .filter(CampaignRun::lostResult)
+                .toList();
+        return lost.stream()
+                .findFirst()
+                .map(first -> "a result of " + first.workload() + " on " + first.target() + " was lost"
+                        + (first.inconclusive() ? " (" + first.findings().incomplete() + ")" : " in a trial")
+                        + (lost.size() == 1 ? "" : ", and " + (lost.size() - 1) + " more"));
     }
 
     /** Returns whether a stall was set aside for a retry that did not reach a verdict. */

@@ -1,12 +1,9 @@
 package io.schism.nightly.internal.budget;
 
-import static io.schism.results.spi.store.StoredJson.withSameKeys;
-
-import io.schism.base.spi.json.Json;
 import io.schism.nightly.internal.format.ShardFile;
 import io.schism.nightly.internal.plan.StoredPlan;
+import io.schism.nightly.internal.store.CampaignContents;
 import io.schism.nightly.internal.store.CampaignDirectory;
-import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.StoredJson;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,8 +23,7 @@ import java.util.Optional;
  */
 public record CampaignShard(
         int part, int parts, long spentMs, String missing, boolean resumable, String plan, boolean shortBudget) {
-    public static final String FILE = "shard.json";
-    static final StoredFormat<CampaignShard> FORMAT = withSameKeys(ShardFile.FORMAT, CampaignShard.class);
+    public static final String FILE = ShardFile.NAME;
 
     Duration spent() {
         return Duration.ofMillis(spentMs);
@@ -38,12 +34,22 @@ public record CampaignShard(
         return new CampaignShard(part, parts, spentMs, reason, true, plan, shortBudget);
     }
 
+    /** Stores the progress, with what the campaign holds. Call this after writing its other records. */
     public void write(CampaignDirectory campaign) {
-        campaign.write(FILE, Json.line(FORMAT.write(this)) + "\n");
+        new CampaignContents(campaign)
+                .state(new ShardFile(part, parts, spentMs, missing, resumable, plan, shortBudget, null));
     }
 
     /** Reads the progress from a campaign's directory; empty if none is stored. */
     public static Optional<CampaignShard> read(Path campaign) {
-        return StoredJson.readFile(campaign.resolve(FILE), FORMAT);
+        return StoredJson.readFile(campaign.resolve(FILE), ShardFile.FORMAT)
+                .map(file -> new CampaignShard(
+                        file.part(),
+                        file.parts(),
+                        file.spentMs(),
+                        file.missing(),
+                        file.resumable(),
+                        file.plan(),
+                        file.shortBudget()));
     }
 }

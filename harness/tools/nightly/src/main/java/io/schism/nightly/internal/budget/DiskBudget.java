@@ -9,6 +9,7 @@ import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.shrink.RunShrinker;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.FullDisk;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.spec.TestFile;
@@ -327,7 +328,9 @@ public final class DiskBudget {
                 write.run();
                 return;
             } catch (RunStoreException e) {
-                if (time.stopped() || time.left().isZero()) {
+                if (!FullDisk.caused(e, campaignDirectory.path())
+                        || time.stopped()
+                        || time.left().isZero()) {
                     throw e;
                 }
                 if (!logged) {

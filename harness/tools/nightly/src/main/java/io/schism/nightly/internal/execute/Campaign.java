@@ -247,11 +247,12 @@ public final class Campaign {
 
     private CampaignReport runLocked() {
         disk.retryIfFull(time, () -> {
+            // First, because the records of a finished campaign must not change.
+            share(inProgressStatus(), true).write(campaignDirectory);
             matrix.file().write(campaignDirectory);
             CampaignTarget.write(targets, campaignDirectory);
             BaselineFile.store(baseline, campaignDirectory);
             campaignDirectory.write(StoredPlan.FILE, storedPlan.json());
-            share(inProgressStatus(), true).write(campaignDirectory);
         });
         progress.accept(storedPlan.describe());
         CampaignScope scope = scope("");

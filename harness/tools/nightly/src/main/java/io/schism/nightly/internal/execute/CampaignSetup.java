@@ -16,6 +16,7 @@ import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.PlanOptions;
 import io.schism.nightly.internal.plan.StoredPlan;
 import io.schism.nightly.internal.plan.TargetResolver;
+import io.schism.nightly.internal.store.CampaignContents;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +71,7 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, EarlierC
     private static CampaignDirectory directoryFor(
             CampaignDirectory first, Matrix matrix, List<CampaignTarget> targets, Consumer<String> progress) {
         CampaignDirectory directory = first;
-        for (int number = 2; !directory.runs().isEmpty(); number++) {
+        for (int number = 2; hasRuns(directory); number++) {
             if (MatrixFile.of(matrix.plugins(), directory).definesSameCampaign(matrix)
                     && StoredPlan.in(directory.path())
                             .flatMap(plan -> plan.otherBuilds(targets))
@@ -83,6 +84,12 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, EarlierC
             progress.accept("campaign " + first.name() + " had another build or matrix, so this is a new one");
         }
         return directory;
+    }
+
+    /** Refuses a campaign that has lost a record, because repeating a run must not replace what it had found. */
+    private static boolean hasRuns(CampaignDirectory directory) {
+        new CampaignContents(directory).verify(CampaignContents.RECORDS);
+        return !directory.runs().isEmpty();
     }
 
     /** Returns the plan that the campaign has followed so far, or else the given one, or else a new one. */

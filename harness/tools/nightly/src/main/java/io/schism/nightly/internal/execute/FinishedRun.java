@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * A run of a campaign whose process has ended.
  *
  * @param options the options of its target, as the user has given them
+ * @param printed the failures that a test has printed, which count if it could not store them
  * @param replay what the replay of a regression file has printed; empty for other runs
  * @param searched what a search has printed; empty for other runs
  */
@@ -53,8 +54,12 @@ record FinishedRun(
         TestSpec options,
         Instant started,
         ProcessOutcome outcome,
+        List<Failure> printed,
         Optional<ReplayCounts> replay,
         Optional<SearchCounts> searched) {
+    /** The part of the output of {@code test --json} that a run may not have stored. */
+    record PrintedFailures(List<Failure> failures) {}
+
     /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
     record ReplayCounts(long failed) {}
 
@@ -63,28 +68,32 @@ record FinishedRun(
 
     /**
      * Reads what the run has stored. The record does not depend on the baseline, which a merge may replace. A run with
-     * damaged files is inconclusive, and keeps a violation that it has reported.
+     * damaged files, or without a stored verdict, has lost its result, but keeps a violation that it has reported.
      *
      * @throws PinnedBuilds.ReplacedException if it has not used these builds
      */
     CampaignRun read(CampaignDirectory campaign, Plugins plugins, PinnedBuilds builds) {
-        List<Failure> failures = List.of();
+        List<Failure> failures = printed;
         try {
             Optional<RunDirectory> stored =
                     Optional.ofNullable(outcome.directory()).map(RunStore::open);
-            failures = stored.map(FinishedRun::ownFailures).orElse(List.of());
             Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
+            if (result.isPresent()) {
+                failures = ownFailures(stored.orElseThrow());
+            }
             Optional<String> incomplete = stored.isPresent() ? incomplete(result, failures) : Optional.empty();
-            return read(stored, result, failures, incomplete, campaign, plugins, builds);
+            CampaignRun run = read(stored, result, failures, incomplete, campaign, plugins, builds);
+            return outcome.lost() || (stored.isPresent() && result.isEmpty()) ? run.withLostResult() : run;
         } catch (RunStoreException damaged) {
             return read(
-                    Optional.empty(),
-                    Optional.empty(),
-                    failures,
-                    Optional.of(String.valueOf(damaged.getMessage())),
-                    campaign,
-                    plugins,
-                    builds);
+                            Optional.empty(),
+                            Optional.empty(),
+                            failures,
+                            Optional.of(String.valueOf(damaged.getMessage())),
+                            campaign,
+                            plugins,
+                            builds)
+                    .withLostResult();
         }
     }
 

@@ -79,7 +79,7 @@ final class JobScheduler {
         });
     }
 
-    /** Awaits and records the runs of a killed process, however many jobs it had. Those without a verdict run again. */
+    /** Awaits and records the runs of a killed process, however many jobs it had. Those killed with it run again. */
     void adoptOrphans(Consumer<String> progress) {
         Path parent = campaignDirectory.path().resolve(JOBS);
         for (int number = 1; number == 1 || Files.isDirectory(parent.resolve(Integer.toString(number))); number++) {

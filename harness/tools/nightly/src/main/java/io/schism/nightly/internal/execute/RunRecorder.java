@@ -23,6 +23,7 @@ import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -102,7 +103,7 @@ final class RunRecorder {
             adapterFailure =
                     process.adapterError().map(file -> attempt.outcome().reason() + " (see " + file + ")");
         }
-        if (time.stopped() && run.inconclusive() && run.failures().isEmpty()) {
+        if (time.stopped() && run.inconclusive() && run.failures().isEmpty() && !run.lostResult()) {
             // The interruption must not leave an inconclusive run in a campaign that is resumed later.
             discard(job, run);
             progress.accept("the interrupted run was inconclusive, and is repeated when the campaign resumes");
@@ -110,6 +111,7 @@ final class RunRecorder {
         }
         if (process.cutShort()
                 && !run.canary()
+                && !run.lostResult()
                 && run.inconclusive()
                 && !gate.rejects(run)
                 && run.trustedDirectory()
@@ -140,12 +142,19 @@ final class RunRecorder {
         Optional<FinishedRun.SearchCounts> searched = planned.exploration() && outcome.directory() != null
                 ? process.printed(FinishedRun.SearchCounts.class)
                 : Optional.empty();
+        List<Failure> printed =
+                planned.exploration() || purpose instanceof Purpose.Regression || outcome.directory() == null
+                        ? List.of()
+                        : process.printed(FinishedRun.PrintedFailures.class)
+                                .map(FinishedRun.PrintedFailures::failures)
+                                .orElse(List.of());
         FinishedRun finished = new FinishedRun(
                 purpose,
                 planned,
                 target.map(CampaignTarget::options).orElse(TestSpec.EMPTY),
                 attempt.assignment().started(),
                 outcome,
+                printed,
                 replay,
                 searched);
         CampaignRun read = finished.read(

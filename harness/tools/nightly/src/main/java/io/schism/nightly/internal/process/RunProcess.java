@@ -14,6 +14,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.format.ResumeFiles;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.FullDisk;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -23,7 +24,6 @@ import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.store.StoredJson;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,6 +57,11 @@ public final class RunProcess implements Runner {
     /** The exit code of a command that rejects its arguments. */
     private static final int USAGE_ERROR = 64;
 
+    private static final int HARNESS_ERROR = 70;
+
+    /** The exit codes of a JVM that SIGINT or SIGTERM has reached before its run could handle them. */
+    private static final List<Integer> STOPPED = List.of(130, 143);
+
     private final List<String> schism;
     private final Path baseDirectory;
     private final Path runs;
@@ -64,6 +70,7 @@ public final class RunProcess implements Runner {
     private Optional<Duration> stopAfter = Optional.empty();
     private boolean cutShort;
     private @Nullable Process child;
+    private RunOutput output;
     private Optional<StartedRun> last = Optional.empty();
 
     /**
@@ -74,15 +81,17 @@ public final class RunProcess implements Runner {
      * @param directory the run directory, or null if there is none
      * @param took the duration, including setup and checking
      * @param failedFast whether the run may have been ended early by {@code --fail-fast}
+     * @param lost whether the run may have found something that it could not report
      */
     public record ProcessOutcome(
             @Nullable Verdict verdict,
             String reason,
             @Nullable Path directory,
             Duration took,
-            boolean failedFast) {
+            boolean failedFast,
+            boolean lost) {
         public ProcessOutcome(@Nullable Verdict verdict, String reason, @Nullable Path directory, Duration took) {
-            this(verdict, reason, directory, took, false);
+            this(verdict, reason, directory, took, false, false);
         }
     }
 
@@ -124,6 +133,7 @@ public final class RunProcess implements Runner {
         this.runs = runs.toAbsolutePath();
         this.schism = List.copyOf(schism);
         this.baseDirectory = baseDirectory.toAbsolutePath();
+        this.output = new RunOutput(this.baseDirectory);
     }
 
     @Override
@@ -143,10 +153,15 @@ public final class RunProcess implements Runner {
 
     @Override
     public boolean rejectedArguments() {
+        return exitCode().equals(Optional.of(USAGE_ERROR));
+    }
+
+    /** Returns the exit code of the last run; empty if it has not ended, or was started by another process. */
+    private Optional<Integer> exitCode() {
         // The handle reports the exit before the process does.
-        return child != null
-                && !child.toHandle().isAlive()
-                && child.onExit().join().exitValue() == USAGE_ERROR;
+        return Optional.ofNullable(child)
+                .filter(process -> !process.toHandle().isAlive())
+                .map(process -> process.onExit().join().exitValue());
     }
 
     @Override
@@ -239,11 +254,9 @@ public final class RunProcess implements Runner {
             ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment().putAll(Secrets.forChild());
             builder.environment().putAll(Inherited.forChild());
-            child = JvmOptions.withoutInherited(builder)
-                    .redirectOutput(out().toFile())
+            child = output.start(JvmOptions.withoutInherited(builder)
                     .redirectError(err().toFile())
-                    .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-                    .start();
+                    .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null"))));
             ProcessHandle process = child.toHandle();
             running = process;
             StartedRun startedRun = new StartedRun(process.pid(), Instant.now(), command, test);
@@ -261,7 +274,7 @@ public final class RunProcess implements Runner {
 
     /**
      * Awaits a run whose parent process was killed. Returns empty if there is no such run, or if it had other arguments
-     * or left no verdict.
+     * or was killed too.
      */
     private Optional<ProcessOutcome> adoptOrphan(List<String> command, TestSpec test) {
         // A time limit depends on the budget that was left when the run started.
@@ -281,8 +294,10 @@ public final class RunProcess implements Runner {
         if (startedRun.isEmpty() || unrelated) {
             return Optional.empty();
         }
-        ProcessOutcome ended = ended(startedRun.get());
-        return wanted.test(startedRun.get()) && ended.verdict() != null ? Optional.of(ended) : Optional.empty();
+        child = null;
+        output = new RunOutput(baseDirectory);
+        return Optional.of(ended(startedRun.get()))
+                .filter(ended -> wanted.test(startedRun.get()) && (ended.verdict() != null || ended.lost()));
     }
 
     private ProcessOutcome ended(StartedRun startedRun) {
@@ -290,16 +305,62 @@ public final class RunProcess implements Runner {
         Duration timeout = timeout(startedRun.test());
         boolean inTime =
                 process.map(running -> awaitOrTerminate(running, timeout)).orElse(true);
-        Duration took = Duration.between(startedRun.at(), process.isPresent() ? Instant.now() : written(out()));
+        // An orphan has ended when it printed its verdict. If it printed none, the file is older than the run.
+        Duration took = Duration.between(
+                startedRun.at(),
+                process.isPresent() ? Instant.now() : Collections.max(List.of(startedRun.at(), output.written())));
+        try {
+            output.drain();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new EnvironmentException("interrupted", e);
+        }
         return printed(Printed.class)
-                .filter(printed -> inTime)
+                .filter(printed -> inTime || printed.verdict() == Verdict.INVALID)
                 .map(printed -> printed.after(took))
                 .or(() -> storedViolation(startedRun, took))
-                .orElseGet(() -> new ProcessOutcome(
-                        null,
-                        inTime ? lastError(err()) : "the run did not end within " + timeout.toMinutes() + " min",
-                        null,
-                        took));
+                .orElseGet(() -> inTime
+                        ? withoutVerdict(startedRun, took)
+                        : new ProcessOutcome(
+                                null,
+                                "the run did not end within " + timeout.toMinutes() + " min",
+                                null,
+                                took,
+                                false,
+                                true));
+    }
+
+    /** Tells a run that has tested nothing, which a retry can replace, from one whose result is lost. */
+    private ProcessOutcome withoutVerdict(StartedRun startedRun, Duration took) {
+        Optional<String> error = lastError(err());
+        Optional<Integer> exit = exitCode();
+        boolean lost;
+        if (output.wasPrinted()) {
+            lost = true;
+        } else if (exit.isEmpty() || exit.get() == USAGE_ERROR) {
+            lost = false; // a run that was killed with its campaign is as unfinished as the campaign
+        } else if (exit.get() == HARNESS_ERROR) {
+            lost = error.map(FullDisk::isNamedIn).orElse(true) || hasHistory(startedRun);
+        } else {
+            // That includes 1, which is also the exit code of a JVM that cannot start, and so proves no violation.
+            lost = !STOPPED.contains(exit.get()) || hasHistory(startedRun);
+        }
+        String reason = error.orElse("the run ended without a verdict or an error message"
+                + exit.map(code -> " (exit code " + code + ")").orElse(""));
+        return new ProcessOutcome(null, reason, null, took, false, lost);
+    }
+
+    /** Returns whether a run has got as far as its workload. */
+    private boolean hasHistory(StartedRun startedRun) {
+        try {
+            return directoryOf(startedRun)
+                    .filter(run -> run.history().exists())
+                    .flatMap(RunDirectory::readInfo)
+                    .filter(info -> !info.started().isBefore(startedRun.at()))
+                    .isPresent();
+        } catch (RunStoreException damaged) {
+            return true;
+        }
     }
 
     /** Returns the violation that a run stored before it hung or died. A retry might not find it again. */
@@ -311,12 +372,12 @@ public final class RunProcess implements Runner {
                 return Optional.empty();
             }
             boolean concluded = Files.exists(latest.get().verdictFile());
-            if (Files.getLastModifiedTime(
+            Instant written = Files.getLastModifiedTime(
                             concluded
                                     ? latest.get().verdictFile()
                                     : latest.get().interimFile())
-                    .toInstant()
-                    .isBefore(startedRun.at())) {
+                    .toInstant();
+            if (written.isBefore(startedRun.at())) {
                 return Optional.empty();
             }
             // The store resolves links, but callers need a path below the directory as they named it.
@@ -331,7 +392,9 @@ public final class RunProcess implements Runner {
                     : StoredRun.announcements(latest.get()).stream()
                             .findFirst()
                             .map(first -> first + ", and the run ended without a verdict; run schism check on it");
-            return violation.map(reason -> new ProcessOutcome(Verdict.INVALID, reason, directory, took, failsFast));
+            Duration atLeast = took.isZero() ? Duration.between(startedRun.at(), written) : took;
+            return violation.map(
+                    reason -> new ProcessOutcome(Verdict.INVALID, reason, directory, atLeast, failsFast, !concluded));
         } catch (IOException | RunStoreException e) {
             return Optional.empty(); // the run did not get that far
         }
@@ -357,15 +420,6 @@ public final class RunProcess implements Runner {
         return RUN_TIMEOUT.plus(test.find(TestKey.TIME_LIMIT).orElse(Duration.ZERO));
     }
 
-    /** Returns when an orphaned run wrote its verdict, which is when it ended. */
-    private static Instant written(Path out) {
-        try {
-            return Files.getLastModifiedTime(out).toInstant();
-        } catch (IOException e) {
-            return Instant.now();
-        }
-    }
-
     /** Returns whether the process exited before the timeout, and terminates it otherwise. */
     private boolean awaitOrTerminate(ProcessHandle process, Duration timeout) {
         running = process;
@@ -381,11 +435,6 @@ public final class RunProcess implements Runner {
         return inTime;
     }
 
-    /** Returns the file that receives the run's standard output, which is its verdict. */
-    private Path out() {
-        return baseDirectory.resolve("last-run.json");
-    }
-
     private Path err() {
         return baseDirectory.resolve("last-run.log");
     }
@@ -396,11 +445,12 @@ public final class RunProcess implements Runner {
     }
 
     /** The part of the output of {@code test --json} that a campaign needs. */
-    private record Printed(@Nullable Verdict verdict, String reason, String directory, boolean failedFast) {
+    private record Printed(
+            @Nullable Verdict verdict, String reason, String directory, boolean failedFast, boolean lost) {
         ProcessOutcome after(Duration took) {
-            Path run = Path.of(directory).toAbsolutePath();
+            Path run = directory.isEmpty() ? null : Path.of(directory).toAbsolutePath();
             return new ProcessOutcome(
-                    Objects.requireNonNullElse(verdict, Verdict.UNKNOWN), reason, run, took, failedFast);
+                    Objects.requireNonNullElse(verdict, Verdict.UNKNOWN), reason, run, took, failedFast, lost);
         }
     }
 
@@ -448,23 +498,18 @@ public final class RunProcess implements Runner {
 
     @Override
     public <T> Optional<T> printed(Class<T> type) {
-        try {
-            return StoredJson.readFile(out(), type);
-        } catch (RunStoreException e) {
-            return Optional.empty(); // a run that failed or was killed printed nothing, or only a part
-        }
+        return Json.read(output.json(), type);
     }
 
     /** Returns the run's last error message, which may be followed by the tail of a node's log. */
-    private static String lastError(Path err) {
+    private static Optional<String> lastError(Path err) {
         try {
             return Files.readAllLines(err).stream()
                     .filter(line -> line.startsWith("schism: "))
                     .reduce((first, last) -> last)
-                    .map(line -> line.substring("schism: ".length()))
-                    .orElse("the run ended without a verdict or an error message");
+                    .map(line -> line.substring("schism: ".length()));
         } catch (IOException e) {
-            return "the run ended without a verdict, and its log cannot be read: " + e.getMessage();
+            return Optional.empty();
         }
     }
 }

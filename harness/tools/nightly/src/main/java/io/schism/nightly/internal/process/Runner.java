@@ -20,7 +20,7 @@ public interface Runner {
     /**
      * Awaits the run that a killed process has started here, and returns its outcome. Starts nothing.
      *
-     * @return empty if there is no such run, or if it started before this time or left no verdict
+     * @return empty if there is no such run, or if it started before this time or was killed too
      */
     Optional<ProcessOutcome> adopt(Instant notBefore);
 

@@ -35,6 +35,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,10 @@ public final class RunReplay implements Replayer.Recording {
     private final RunReproducer reproducer;
     private final Options options;
     private volatile Optional<RunProcess> playing = Optional.empty();
+
+    /** Why a trial has lost its result, by build. It may have had the failure, so no later trial there can pass. */
+    private final Map<Optional<String>, String> losses = new ConcurrentHashMap<>();
+
     private volatile boolean stopped;
 
     /** A difference from the recording. It is {@code decisive} if the run then says nothing about the bug. */
@@ -105,13 +110,35 @@ public final class RunReplay implements Replayer.Recording {
                     throw new UsageException(outcome.reason());
                 }
                 Optional.ofNullable(outcome.directory()).ifPresent(this::storeAsReproducer);
-                return assess(outcome);
+                if (outcome.lost()
+                        || (outcome.directory() != null
+                                && !Files.exists(
+                                        RunStore.open(outcome.directory()).verdictFile()))) {
+                    losses.putIfAbsent(binary, "an earlier trial lost its result: " + outcome.reason());
+                }
+                Optional<String> loss = Optional.ofNullable(losses.get(binary));
+                Trial trial = assess(outcome, loss);
+                return loss.isPresent() ? afterLoss(trial) : trial;
             } finally {
                 ScratchFiles.remove(scratch);
             }
         } catch (IOException e) {
             throw new EnvironmentException("cannot use the temporary directory: " + e.getMessage(), e);
         }
+    }
+
+    /** Adds {@code lost} to the output of {@code --json}, so that a campaign's retry cannot excuse the loss either. */
+    private static Trial afterLoss(Trial trial) {
+        Map<String, Object> details = new LinkedHashMap<>(trial.details());
+        details.put("lost", true);
+        return new Trial(
+                trial.finding(),
+                trial.verdict(),
+                trial.reason(),
+                trial.divergence(),
+                trial.directory(),
+                trial.summary(),
+                details);
     }
 
     @Override
@@ -155,7 +182,7 @@ public final class RunReplay implements Replayer.Recording {
         return reproducer.test().has(TestKey.EXPECT) ? reproducer.faults() : List.of();
     }
 
-    private Trial assess(ProcessOutcome outcome) {
+    private Trial assess(ProcessOutcome outcome, Optional<String> loss) {
         Optional<RunDirectory> stored = Optional.ofNullable(outcome.directory()).map(RunStore::open);
         Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
         Verdict verdict = Objects.requireNonNullElse(outcome.verdict(), Verdict.UNKNOWN);
@@ -174,7 +201,8 @@ public final class RunReplay implements Replayer.Recording {
                 .map(difference -> "the replay diverged: " + difference.description())
                 .findFirst()
                 .or(() -> Assessment.of(result.get()).incompleteReason())
-                .or(() -> Optional.of(outcome.reason()).filter(reason -> verdict == Verdict.UNKNOWN));
+                .or(() -> Optional.of(outcome.reason()).filter(reason -> verdict == Verdict.UNKNOWN))
+                .or(() -> loss);
         if (verdict == Verdict.INVALID) {
             return trial(
                     doubt.isPresent() || stored.orElseThrow().failedFast() ? Finding.INCONCLUSIVE : Finding.PASSED,

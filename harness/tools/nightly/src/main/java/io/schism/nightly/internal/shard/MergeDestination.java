@@ -8,13 +8,13 @@ import io.schism.checkers.UsageException;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.OwnedRun;
 import io.schism.results.spi.store.PublishedFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -66,6 +66,11 @@ final class MergeDestination {
 
     private static Optional<String> partOf(CampaignRun run) {
         return run.trustedDirectory().map(path -> path.getName(0).toString());
+    }
+
+    /** Returns whether a merge has put a run into its campaign. */
+    static boolean isMerged(CampaignRun run) {
+        return partOf(run).filter(part -> !part.equals(RUNS)).isPresent();
     }
 
     /** Returns the name of the part for the shard with this index. */
@@ -133,13 +138,19 @@ final class MergeDestination {
 
     private static void copyIfAbsent(Path file, Path target) throws IOException {
         if (Files.exists(target, NOFOLLOW_LINKS)) {
+            // The earlier merge may have copied a file that was still growing.
+            if (Files.isRegularFile(target, NOFOLLOW_LINKS)
+                    && Files.size(target) < Files.size(file)
+                    && Files.mismatch(file, target) == Files.size(target)) {
+                AtomicFile.copy(file, target);
+            }
             return;
         }
         Files.createDirectories(Objects.requireNonNull(target.getParent()));
         try {
             Files.createLink(target, file);
         } catch (UnsupportedOperationException | FileSystemException linkUnsupported) {
-            Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES);
+            AtomicFile.copy(file, target);
         }
     }
 }

@@ -14,6 +14,7 @@ import io.schism.nightly.internal.plan.MatrixFile;
 import io.schism.nightly.internal.plan.ScopeAssembler;
 import io.schism.nightly.internal.plan.StoredPlan;
 import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.store.CampaignContents;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.triage.CampaignFindings;
@@ -21,6 +22,7 @@ import io.schism.nightly.internal.triage.RunReports;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +48,7 @@ public final class MergedCampaign {
      * @param shardDirectories the shard directories, each with a {@code campaign.jsonl}
      * @param campaign the destination. It may hold an earlier merge of some of the shards, whose notes and reproducers stay.
      * @throws UsageException if the shards do not belong to one campaign
+     * @throws RunStoreException if a shard differs from what it has stated
      */
     public static CampaignReport of(Plugins plugins, List<Path> shardDirectories, CampaignDirectory campaign) {
         return of(plugins, shardDirectories, campaign, BaselineFile.storedIn(shardDirectories.get(0)));
@@ -62,9 +65,10 @@ public final class MergedCampaign {
      *
      * @param paths the user's paths of the files that were sent to the shards
      * @param losses the reasons outside the shards why the campaign must not pass
+     * @param matrix replaces that of the shards, because a resumed campaign may have other rules for passing
      */
-    record Circumstances(PathAliases paths, List<String> lostNodes, List<String> losses) {
-        static final Circumstances NONE = new Circumstances(PathAliases.NONE, List.of(), List.of());
+    record Circumstances(PathAliases paths, List<String> lostNodes, List<String> losses, Optional<Matrix> matrix) {
+        static final Circumstances NONE = new Circumstances(PathAliases.NONE, List.of(), List.of(), Optional.empty());
     }
 
     static CampaignReport of(
@@ -73,6 +77,7 @@ public final class MergedCampaign {
             CampaignDirectory campaign,
             Baseline baseline,
             Circumstances known) {
+        shardDirectories.forEach(MergedCampaign::verify);
         MergeDestination destination = new MergeDestination(campaign, shardDirectories);
         Map<String, CampaignTarget> targets = new LinkedHashMap<>();
         Set<String> seen = new HashSet<>();
@@ -89,7 +94,7 @@ public final class MergedCampaign {
                 runs.add(relocate(run.with(known.paths), destination.partName(i)));
             }
         }
-        Matrix matrix = matrix(plugins, shardDirectories);
+        Matrix matrix = known.matrix.orElseGet(() -> matrix(plugins, shardDirectories));
         requireSamePlan(shardDirectories);
         Optional<StoredPlan> plan = StoredPlan.in(shardDirectories.get(0));
         Optional<String> missing = Stream.concat(known.losses.stream(), missing(shardDirectories).stream())
@@ -123,6 +128,8 @@ public final class MergedCampaign {
                     gate);
             BaselineFile.store(baseline, campaign);
             report.write();
+            String digest = plan.map(StoredPlan::digest).orElse("");
+            new CampaignShard(1, 1, 0, missing.orElse(""), false, digest, isShort).write(campaign);
             return report;
         }
     }
@@ -144,6 +151,22 @@ public final class MergedCampaign {
         return StoredPlan.in(first)
                 .map(StoredPlan::name)
                 .orElse(CampaignDirectory.at(first).name());
+    }
+
+    /** Rejects a shard that was not copied completely, or has changed since. */
+    private static void verify(Path part) {
+        if (CampaignShard.read(part).isEmpty() && missingInEarlyMerge(part).isEmpty()) {
+            throw new RunStoreException(part.resolve(CampaignShard.FILE) + " is missing; copy the whole shard again");
+        }
+        new CampaignContents(CampaignDirectory.at(part)).verify(CampaignContents.RECORDS);
+    }
+
+    /** Returns the missing work of a campaign that an earlier build merged, without {@code shard.json}; else empty. */
+    private static Optional<String> missingInEarlyMerge(Path part) {
+        CampaignDirectory campaign = CampaignDirectory.at(part);
+        return CampaignShard.read(part).isEmpty() && campaign.runs().stream().anyMatch(MergeDestination::isMerged)
+                ? new CampaignContents(campaign).missingInSummary()
+                : Optional.empty();
     }
 
     /** Rejects shards of different plans, which would repeat some runs and omit others. */
@@ -194,7 +217,9 @@ public final class MergedCampaign {
                         .filter(shard -> !shard.missing().isEmpty())
                         .isEmpty())
                 .map(part -> part + " has no runs");
-        return Stream.of(absent, unfinished, empty)
+        Stream<String> merged = shardDirectories.stream()
+                .flatMap(part -> missingInEarlyMerge(part).filter(missing -> !missing.isEmpty()).stream());
+        return Stream.of(absent, unfinished, empty, merged)
                 .flatMap(clauses -> clauses)
                 .reduce((some, next) -> some + ", " + next);
     }

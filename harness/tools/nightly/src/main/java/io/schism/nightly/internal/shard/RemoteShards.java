@@ -308,7 +308,7 @@ public final class RemoteShards implements AutoCloseable {
                 .filter(CampaignShard::resumable)
                 .ifPresent(shard -> shard.interrupted(problem).write(shard(number))));
         // A resumed campaign may have other rules for passing than those with which the shards started.
-        numbers().forEach(number -> matrix.file().write(shard(number)));
+        matrix.file().write(state);
         if (scheduled) {
             LostNights.close(state, Instant.now(), this::merge);
         }
@@ -333,7 +333,8 @@ public final class RemoteShards implements AutoCloseable {
                 JsonLines.read(copies.path().resolve(LOST_NODES_FILE), CallerFormats.LOST_NODE).stream()
                         .distinct()
                         .toList(),
-                LostNights.losses(copies));
+                LostNights.losses(copies),
+                Optional.of(MatrixFile.of(matrix.plugins(), copies)));
         CampaignDirectory merged = CampaignDirectory.at(campaign.path().resolveSibling(copies.name()));
         return MergedCampaign.of(matrix.plugins(), directories, merged, baseline, known);
     }

@@ -19,6 +19,8 @@ import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -111,7 +113,10 @@ public final class RunShrinker {
             Duration budget,
             Consumer<String> progress) {
         if (incident.id().isEmpty()) {
-            throw new UsageException("it is not invalid, so there is nothing to shrink; specify an invalid run");
+            throw new UsageException(
+                    Files.exists(RunStore.open(run).verdictFile())
+                            ? "it is not invalid, so there is nothing to shrink; specify an invalid run"
+                            : "it stored no verdict; repeat it with schism replay, and shrink that run");
         }
         incident.whole().validate(options);
         incident.whole().test().requireNeedsIn(options.overrides().withOptional(TestKey.BINARY, binary));

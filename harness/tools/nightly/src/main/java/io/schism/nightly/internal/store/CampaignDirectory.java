@@ -3,6 +3,7 @@ package io.schism.nightly.internal.store;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
+import io.schism.nightly.internal.format.ShardFile;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.AtomicFile;
@@ -11,6 +12,7 @@ import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -175,10 +177,23 @@ public final class CampaignDirectory {
             return DirectoryTree.entries(campaigns).stream()
                     .sorted(Comparator.reverseOrder())
                     .map(CampaignDirectory::new)
-                    .filter(campaign -> Files.isRegularFile(campaign.runsFile()))
+                    .filter(campaign -> Files.isRegularFile(campaign.runsFile()) || campaign.statesRuns())
                     .toList();
         } catch (IOException e) {
             throw new RunStoreException("cannot list the campaigns in", campaigns, e);
+        }
+    }
+
+    /** Returns whether it has had runs, even if their records are gone. */
+    private boolean statesRuns() {
+        try {
+            return StoredJson.readFile(path.resolve(ShardFile.NAME), ShardFile.FORMAT)
+                    .filter(shard -> shard.holds() == null
+                            ? !shard.resumable()
+                            : shard.holds().runs() > 0)
+                    .isPresent();
+        } catch (RunStoreException damaged) {
+            return true;
         }
     }
 
@@ -321,6 +336,13 @@ public final class CampaignDirectory {
     /** Appends a run to {@code campaign.jsonl}. */
     public void add(CampaignRun run) {
         JsonLines.add(runsFile(), RUN.write(run));
+        // Otherwise a power failure could leave fewer runs than shard.json counts.
+        try (RandomAccessFile file = new RandomAccessFile(runsFile().toFile(), "rw")) {
+            file.getFD().sync();
+        } catch (IOException e) {
+            // Not wrapped, because a caller that retried would add the run twice.
+            throw new RunStoreException("cannot sync " + runsFile() + ": " + e.getMessage());
+        }
     }
 
     /** Writes a file in this directory atomically. */

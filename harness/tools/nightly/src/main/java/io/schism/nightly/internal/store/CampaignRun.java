@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
@@ -210,6 +211,9 @@ public record CampaignRun(
     /** Stands for the faults of a run that rehearses an upgrade and its rollback, and names their built-in plan. */
     public static final String REHEARSAL = "upgrade-rehearsal";
 
+    /** The {@linkplain Explanation#obstacles obstacle} of a run that may have found something that nobody knows of. */
+    public static final String LOST = "run/lost";
+
     private static final Pattern RUN_DIRECTORY = Pattern.compile("(part-\\d+[/\\\\])?runs[/\\\\].+");
 
     public CampaignRun {
@@ -324,6 +328,20 @@ public record CampaignRun(
     /** Returns a copy that is inconclusive for the given reason. */
     public CampaignRun inconclusiveBecause(String why) {
         return copy(findings.inconclusiveBecause(why), explanation);
+    }
+
+    /** Returns a copy whose result, or that of one of its trials, is {@linkplain #lostResult lost}. */
+    public CampaignRun withLostResult() {
+        return copy(
+                findings,
+                explanation.withObstacles(Stream.concat(explanation.obstacles.stream(), Stream.of(LOST))
+                        .distinct()
+                        .toList()));
+    }
+
+    /** Returns whether it may have found more than this record says. No retry makes up for that. */
+    public boolean lostResult() {
+        return explanation.obstacles.contains(LOST);
     }
 
     /** Returns a copy of a run without failures that is valid for the given reason. */

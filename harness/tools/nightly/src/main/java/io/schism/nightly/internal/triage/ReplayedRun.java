@@ -66,7 +66,7 @@ record ReplayedRun(
                 announced,
                 List.of(),
                 Optional.of(outcome.reason()),
-                List.of(),
+                outcome.lost() || outcome.directory() != null ? List.of(CampaignRun.LOST) : List.of(),
                 false);
     }
 

@@ -460,6 +460,7 @@ public final class Triage {
     /** Plays the replays of one run, and stores them in its directory. */
     private final class Replays implements ReferenceTrials.Context {
         private final CampaignTarget target;
+        private final Path directory;
         private final Runner runner;
         private final Baseline covered;
         private final Baseline tolerated;
@@ -467,6 +468,7 @@ public final class Triage {
 
         Replays(CampaignTarget target, Path run, Gate gate) {
             this.target = target;
+            this.directory = run;
             this.runner = runners.apply(run.resolve(CampaignDirectory.TRIALS));
             this.covered = gate.baseline().plus(referenceOf(target).knownBugs().entries());
             this.tolerated = referenceOf(target).tolerating(gate.baseline());
@@ -479,6 +481,13 @@ public final class Triage {
             command.addAll(BaselineFile.export(tolerated, campaignDirectory));
             stopTrials = runner::stop;
             ReplayedRun replay = ReplayedRun.play(runner, command, test, build);
+            // What a trial of the tested build finds counts against it, so a later trial cannot replace a lost one.
+            if (replay.obstacles().contains(CampaignRun.LOST)
+                    && build.equals(target.builds().tested())) {
+                CampaignRun tried = recordOf(
+                        run -> directory.equals(campaignDirectory.path().resolve(run.directory())));
+                disk.retryIfFull(time, () -> campaignDirectory.update(tried.withLostResult()));
+            }
             if (replay.incomplete().isEmpty() && uncovered(replay).isEmpty()) {
                 replay.directory().ifPresent(disk::reduceToSummary);
             }

@@ -3,6 +3,8 @@ package io.schism.nightly.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
+import io.schism.nightly.internal.budget.CampaignShard;
+import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.SampleRuns;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +36,7 @@ class NightlyAcceptCommandTest {
     @BeforeEach
     void recordCampaign() throws IOException {
         Files.writeString(Files.createDirectories(directory.resolve("shard")).resolve("campaign.jsonl"), RUNS);
+        new CampaignShard(1, 1, 0, "", false, "", false).write(CampaignDirectory.at(directory.resolve("shard")));
         baseline = directory.resolve("baseline.yaml");
     }
 

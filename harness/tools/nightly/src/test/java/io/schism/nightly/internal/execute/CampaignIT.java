@@ -594,6 +594,15 @@ class CampaignIT {
     }
 
     @Test
+    void doesNotWaitForDiskSpaceWhenAWriteFailsForAnotherReason() throws IOException {
+        Files.createDirectories(directory().path().resolve(".summary.md.part"));
+
+        assertThatThrownBy(() -> fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET))
+                .hasMessageContaining("cannot write");
+        assertThat(lines).noneMatch(line -> line.contains("freeing disk space"));
+    }
+
+    @Test
     void givesUpAfterOneRetryEvenAcrossAnInterruption() throws IOException {
         campaign(FAKE_SCHISM.formatted("unknown", "invalid"), 2, 1, 1);
 
@@ -731,6 +740,7 @@ class CampaignIT {
         List<String> lines = Files.readAllLines(directory().path().resolve("campaign.jsonl"));
         CampaignRun third = directory().runs().get(2);
         Files.write(directory().path().resolve("campaign.jsonl"), lines.subList(0, 2));
+        CampaignShard.read(directory().path()).orElseThrow().write(directory());
         Files.writeString(
                 directory().path().resolve("last-run.json"),
                 Json.line(Map.of(

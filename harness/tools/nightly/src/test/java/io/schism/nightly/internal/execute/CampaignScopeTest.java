@@ -204,6 +204,7 @@ class CampaignScopeTest {
         campaign.name = "2027-01-01";
         assertThat(runHealthy().verdict()).isEqualTo(Verdict.VALID);
         if (onlyRunsAreKept) {
+            Files.delete(campaign.directory().path().resolve("shard.json"));
             Files.delete(campaign.directory().path().resolve("targets.jsonl"));
         }
 

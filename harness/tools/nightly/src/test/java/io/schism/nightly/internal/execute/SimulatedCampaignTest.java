@@ -12,6 +12,7 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.execute.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.Regressions;
@@ -258,6 +259,7 @@ class SimulatedCampaignTest {
         long planned = campaign.calls.get(0).test().get(TestKey.SEED);
         Path record = campaign.directory().runsFile();
         Files.writeString(record, Files.readString(record).replace("\"seed\":" + planned, "\"seed\":" + (planned + 1)));
+        CampaignShard.read(campaign.directory().path()).orElseThrow().write(campaign.directory());
 
         campaign.budget = Duration.ofHours(1);
         assertStatus("valid", campaign.run(call -> List.of()));
@@ -384,6 +386,7 @@ class SimulatedCampaignTest {
 
         assertStatus("unknown", report);
         assertThat(campaign.lines).anyMatch(line -> line.matches(" *also .*: replay reported a violation"));
+        assertThat(campaign.directory().runs()).anyMatch(CampaignRun::lostResult);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.PlanOptions;
 import io.schism.nightly.internal.report.CampaignReport;
@@ -386,12 +387,8 @@ class ShardClientTest {
                     "");
             record(pod, shard, runs);
             if (finishes) {
-                Path progress = campaign.resolve(RemoteShards.SHARD_FILE);
-                Files.writeString(
-                        progress,
-                        Files.readString(progress)
-                                .replace("true", "false")
-                                .replaceAll("it has not started|pod p1 is Pending", ""));
+                String plan = CampaignShard.read(campaign).orElseThrow().plan();
+                new CampaignShard(shard, 2, 0, "", false, plan, false).write(CampaignDirectory.at(campaign));
             }
             Files.writeString(pod.resolve("exited"), finishes ? "0" : "2");
         } catch (IOException e) {

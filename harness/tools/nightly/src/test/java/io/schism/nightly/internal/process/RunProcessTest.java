@@ -20,7 +20,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RunProcessTest {
     @TempDir
@@ -101,6 +105,57 @@ class RunProcessTest {
             assertThat(process.run(List.of("test"), TestSpec.EMPTY).failedFast())
                     .isEqualTo(failedFast);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            exit 0                                                | true
+            exit 1                                                | true
+            kill -9 $$                                            | true
+            exit 70                                               | true
+            echo schism: No space left on device >&2; exit 70     | true
+            printf {; echo schism: out of memory >&2; exit 70     | true
+            echo schism: Docker is not running >&2; exit 70       | false
+            exit 64                                               | false
+            kill $$                                               | false
+            """)
+    void losesItsResultUnlessItTestedNothing(String script, boolean lost) {
+        ProcessOutcome outcome =
+                new RunProcess(List.of("/bin/sh", "-c", script), directory).run(List.of("test"), TestSpec.EMPTY);
+
+        assertThat(outcome.verdict()).isNull();
+        assertThat(outcome.lost()).isEqualTo(lost);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void learnsTheVerdictOnAFullDiskWhereItsSuccessorLearnsOfTheLoss() throws IOException {
+        Files.createSymbolicLink(directory.resolve("last-run.json"), Path.of("/dev/full"));
+        List<String> schism =
+                List.of("/bin/sh", "-c", "echo '[warning] of the JVM'; echo '{\"verdict\": \"invalid\"}'");
+
+        assertThat(new RunProcess(schism, directory)
+                        .run(List.of("test"), TestSpec.EMPTY)
+                        .verdict())
+                .isEqualTo(Verdict.INVALID);
+        assertThat(new RunProcess(schism, directory)
+                        .adopt(Instant.EPOCH)
+                        .orElseThrow()
+                        .lost())
+                .isTrue();
+    }
+
+    @Test
+    void runThatWasKilledWithItsParentLastedUntilItsViolation() throws IOException {
+        var unused = dyingRun();
+        storedRun(Verdict.INVALID, Instant.now().plus(Duration.ofDays(1)));
+        Files.setLastModifiedTime(directory.resolve("last-run.json"), FileTime.fromMillis(0));
+
+        assertThat(new RunProcess(List.of("/bin/false"), directory)
+                        .adopt(Instant.EPOCH)
+                        .orElseThrow()
+                        .took())
+                .isPositive();
     }
 
     @Test

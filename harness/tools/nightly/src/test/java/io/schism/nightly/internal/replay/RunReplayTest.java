@@ -82,6 +82,15 @@ class RunReplayTest {
     }
 
     @Test
+    void noTrialPassesOnABuildWhereOneHasLostItsResult() throws IOException {
+        var replay = Replayer.open(scripted.run, options("[ $call != 1 ] || kill -9 $$", Map.of()));
+
+        assertThat(replay.play(Optional.of("3.7")).details()).containsEntry("lost", true);
+        assertThat(replay.play(Optional.of("3.7")).finding()).isEqualTo(Finding.INCONCLUSIVE);
+        assertThat(replay.play(Optional.of("3.6")).finding()).isEqualTo(Finding.PASSED);
+    }
+
+    @Test
     void doesNotCalibrateAgain() throws IOException {
         play(scripted.run, ":");
 

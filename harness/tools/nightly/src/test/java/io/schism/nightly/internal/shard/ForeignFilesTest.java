@@ -8,6 +8,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.KilledRuns;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.budget.DiskBudget;
 import io.schism.nightly.internal.budget.StoredRuns;
 import io.schism.nightly.internal.store.CampaignDirectory;
@@ -68,6 +69,7 @@ class ForeignFilesTest {
         CampaignDirectory state = CampaignDirectory.at(runs.resolve("shards/2027-01-05"));
         own.add(StoredRuns.write(state.path().resolve("settings.json"), "{}"));
         Path shard = campaign(state.path().resolve("1")).path();
+        new CampaignShard(1, 1, 0, "", false, "", false).write(CampaignDirectory.at(shard));
         own.removeIf(file -> file.startsWith(shard) && !PublishedFiles.includes(shard.relativize(file))); // not merged
         CampaignDirectory merged = CampaignDirectory.named(runs, "2027-01-05");
         MergedCampaign.of(Plugins.installed(), List.of(shard), merged);

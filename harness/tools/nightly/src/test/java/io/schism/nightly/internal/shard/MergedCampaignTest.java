@@ -103,17 +103,15 @@ class MergedCampaignTest {
     }
 
     @Test
-    void isUnknownWhenFinishedShardHasLostItsRuns() throws IOException {
+    void rejectsFinishedShardThatHasLostItsRuns() throws IOException {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.INVALID));
         new CampaignShard(1, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(one));
         new CampaignShard(2, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(two));
         Files.delete(two.resolve("campaign.jsonl"));
 
-        CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, two), merged());
-
-        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).contains(two + " has no runs");
+        assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one, two), merged()))
+                .hasMessageContaining("has 0 runs, but shard.json counts 2");
     }
 
     @Test
@@ -146,6 +144,7 @@ class MergedCampaignTest {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
         CampaignDirectory.at(two).write("nightly.yaml", "workloads: [register]\n");
+        CampaignShard.read(two).orElseThrow().write(CampaignDirectory.at(two));
 
         assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one, two), merged()))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -248,6 +247,7 @@ class MergedCampaignTest {
         campaign.add(run(0, "", canary));
         campaign.add(run);
         CampaignTarget.write(List.of(RATIS), campaign);
+        new CampaignShard(1, 1, 0, "", false, "abc", false).write(campaign);
         return path;
     }
 

@@ -9,6 +9,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.budget.CampaignShard;
+import io.schism.nightly.internal.format.ShardFile;
 import io.schism.nightly.internal.format.StoredSamples;
 import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.nightly.internal.plan.CampaignTarget;
@@ -104,7 +105,10 @@ class StoredCampaignsTest {
         CampaignTarget.write(CampaignTarget.read(stored), written);
         BaselineFile.store(BaselineFile.storedIn(stored), written);
         written.write("plan.json", StoredPlan.in(stored).orElseThrow().json());
-        CampaignShard.read(stored).orElseThrow().write(written);
+        written.write(
+                "shard.json",
+                Json.line(
+                        ShardFile.FORMAT.write(ShardFile.FORMAT.read(Files.readString(stored.resolve("shard.json"))))));
 
         for (String file : List.of("campaign.jsonl", "targets.jsonl", "baseline.jsonl", "plan.json", "shard.json")) {
             assertThat(Files.readAllLines(written.path().resolve(file)).stream().map(StoredCampaignsTest::tree))

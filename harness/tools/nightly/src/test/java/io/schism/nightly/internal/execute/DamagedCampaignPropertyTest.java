@@ -1,0 +1,211 @@
+package io.schism.nightly.internal.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.Verdict;
+import io.schism.cli.CommandRun;
+import io.schism.nightly.internal.assess.EarlierCampaigns;
+import io.schism.nightly.internal.store.CampaignContents;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Failure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Damages one file of a shard whose last run has failed. Merging it, resuming it and reading it as an earlier night must
+ * refuse it or keep the failure. Set {@code schism.seed} for other damage.
+ */
+class DamagedCampaignPropertyTest {
+    private static final long SEED = Long.getLong("schism.seed", 1);
+    private static final int CASES = 30;
+    private static final String SHARD = "campaigns/simulated";
+    private static final Failure STALE = new Failure("replay", Anomaly.STALE_READ, "", 1, "A stale read.");
+
+    @TempDir
+    static Path originals;
+
+    @TempDir
+    Path root;
+
+    private int copies;
+
+    @BeforeAll
+    static void runBothShards() throws IOException {
+        Files.writeString(originals.resolve("nightly.yaml"), "max-unknown: 10%\n");
+        assertThat(shard(originals.resolve("1"), 1).run(call -> List.of()).verdict())
+                .isEqualTo(Verdict.VALID);
+        assertThat(shard(originals.resolve("2"), 2)
+                        .run(call -> call.kind() == SimulatedCampaign.Kind.ON_REFERENCE
+                                        || (call.kind() == SimulatedCampaign.Kind.PLANNED && call.number() == 1)
+                                ? List.of()
+                                : List.of(STALE))
+                        .verdict())
+                .isEqualTo(Verdict.INVALID);
+    }
+
+    private static SimulatedCampaign shard(Path runs, int number) {
+        SimulatedCampaign campaign = new SimulatedCampaign(runs);
+        campaign.matrix = Optional.of(originals.resolve("nightly.yaml"));
+        campaign.plannedRuns = 4;
+        campaign.shard = number;
+        campaign.shards = 2;
+        return campaign;
+    }
+
+    @ParameterizedTest(name = "written by an earlier build: {0}")
+    @ValueSource(booleans = {false, true})
+    void damageIsNeverGreen(boolean early) throws IOException {
+        Random random = new Random(SEED);
+        for (int i = 0; i < CASES; i++) {
+            Path runs = copy("2", early);
+            Path file = choose(runs.resolve(SHARD), random);
+            String what = "seed " + SEED + ", case " + i + ": " + damage(file, random) + " " + file;
+
+            CommandRun merged = merge(originals.resolve("1"), runs);
+            assertThat(merged.exit()).as("%s%n%s", what, merged.out()).isNotZero();
+            assertThat(merged.err()).as(what).doesNotContain("SCHISM_TRACE");
+            if (!early && CampaignContents.RECORDS.contains(String.valueOf(file.getFileName()))) {
+                assertThat(merged.err()).as(what).contains(file.toString());
+            }
+            EarlierCampaigns earlier = EarlierCampaigns.before(CampaignDirectory.named(runs, "tomorrow"));
+            assertThat(!earlier.warnings().isEmpty()
+                            || !earlier.latestFailingRuns().isEmpty())
+                    .as(what)
+                    .isTrue();
+            assertThat(resumesAsValid(runs)).as(what).isFalse();
+        }
+    }
+
+    @ParameterizedTest(name = "written by an earlier build: {0}")
+    @ValueSource(booleans = {false, true})
+    void mergeRefusesAShardThatLacksItsLastBytesOrItsLastLine(boolean early) throws IOException {
+        Path runs = copy("2", early);
+        assertThat(merge(originals.resolve("1"), runs).exit()).isEqualTo(1);
+        Path file = runs.resolve(SHARD).resolve("campaign.jsonl");
+        String whole = Files.readString(file);
+        for (int length : List.of(whole.length() - 200, whole.stripTrailing().lastIndexOf('\n') + 1)) {
+            Files.writeString(file, whole.substring(0, length));
+
+            CommandRun merged = merge(originals.resolve("1"), runs);
+
+            assertThat(merged.exit()).isEqualTo(70);
+            assertThat(merged.err()).contains(file.toString()).hasLineCount(1);
+        }
+    }
+
+    @Test
+    void oneOfTwoShardsNeverPassesAlone() throws IOException {
+        Path runs = copy("1", false);
+        assertThat(merge(runs).out()).contains("shard 2 is missing");
+
+        Path merged = root.resolve("merged-" + copies);
+        Path again = root.resolve("again");
+        try (Stream<Path> campaigns = Files.list(merged.resolve("campaigns"))) {
+            String campaign = campaigns.findFirst().orElseThrow().toString();
+            assertThat(CommandRun.of("nightly", "merge", campaign, "--runs=" + again)
+                            .exit())
+                    .isEqualTo(2);
+        }
+
+        Path file = runs.resolve(SHARD).resolve("shard.json");
+        Files.writeString(file, Files.readString(file).replace("\"parts\":2", "\"parts\":1"));
+        assertThat(merge(runs).err()).contains(file + " has changed");
+        Files.delete(file);
+        assertThat(merge(runs).err()).contains(file + " is missing");
+    }
+
+    @Test
+    void secondMergeCompletesAnInterruptedCopy() throws IOException {
+        Path shard = copy("1", false).resolve(SHARD);
+        Files.writeString(shard.resolve("runs/history.jsonl"), "the whole history");
+        Path part = Files.createDirectories(root.resolve("whole/" + SHARD + "/part-1/runs"));
+        Files.writeString(part.resolve("history.jsonl"), "the wh");
+        Files.writeString(part.resolve(".history.jsonl.part"), "the");
+
+        var unused = CommandRun.of("nightly", "merge", shard.toString(), "--runs=" + root.resolve("whole"));
+
+        assertThat(part.resolve("history.jsonl")).hasContent("the whole history");
+        assertThat(part.resolve(".history.jsonl.part")).doesNotExist();
+    }
+
+    private static boolean resumesAsValid(Path runs) {
+        try {
+            return shard(runs, 2).run(call -> List.of()).verdict() == Verdict.VALID;
+        } catch (RunStoreException | IllegalArgumentException refused) {
+            return false;
+        }
+    }
+
+    private CommandRun merge(Path... shards) {
+        List<String> arguments =
+                new ArrayList<>(List.of("nightly", "merge", "--runs=" + root.resolve("merged-" + ++copies)));
+        Arrays.stream(shards).forEach(runs -> arguments.add(runs.resolve(SHARD).toString()));
+        return CommandRun.of(arguments.toArray(String[]::new));
+    }
+
+    /** Returns a new runs directory with a shard. That of an earlier build does not state what it holds. */
+    private Path copy(String shard, boolean early) throws IOException {
+        Path from = originals.resolve(shard);
+        Path to = root.resolve("copy-" + ++copies);
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+        if (early) {
+            Path file = to.resolve(SHARD).resolve("shard.json");
+            Files.writeString(file, Files.readString(file).replaceFirst(",\"holds\":.*", "}"));
+        }
+        return to;
+    }
+
+    /** Prefers the files that decide the verdict. */
+    private static Path choose(Path shard, Random random) throws IOException {
+        try (Stream<Path> all = Files.walk(shard)) {
+            List<Path> files =
+                    switch (random.nextInt(4)) {
+                        case 0 -> List.of(shard.resolve("campaign.jsonl"));
+                        case 1 -> all.filter(Files::isRegularFile).sorted().toList();
+                        default ->
+                            Stream.concat(CampaignContents.RECORDS.stream(), CampaignContents.STATEMENTS.stream())
+                                    .map(shard::resolve)
+                                    .toList();
+                    };
+            return files.get(random.nextInt(files.size()));
+        }
+    }
+
+    private static String damage(Path file, Random random) throws IOException {
+        byte[] content = Files.readAllBytes(file);
+        int kind = random.nextInt(4);
+        if (kind == 0 || content.length == 0) {
+            Files.delete(file);
+            return "deleted";
+        }
+        int position = (int) (random.nextDouble() * content.length);
+        if (kind == 1) {
+            content[position] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+            Files.write(file, content);
+            return "flipped a bit in byte " + position + " of";
+        }
+        while (kind == 2 && position > 0 && content[position - 1] != '\n') {
+            position--;
+        }
+        Files.write(file, Arrays.copyOf(content, position));
+        return "kept " + position + " bytes of";
+    }
+}
