@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -78,12 +79,21 @@ public final class Secrets {
         PLACES.put(place.pattern(), place);
     }
 
+    /** Hides what {@link #hideMatches} names in a line of a log. Once cut or quoted, the line may match nothing. */
+    public static String hidePlaces(String line) {
+        return replacePlaces(line, hidden -> ANONYMOUS);
+    }
+
     private static String blankPlaces(String text) {
-        String blanked = text;
+        return replacePlaces(text, Secrets::asterisks);
+    }
+
+    private static String replacePlaces(String text, UnaryOperator<String> replacement) {
+        String replaced = text;
         for (Pattern place : PLACES.values()) {
-            blanked = Credentials.replaceGroup(place, blanked, Secrets::asterisks);
+            replaced = Credentials.replaceGroup(place, replaced, replacement);
         }
-        return blanked;
+        return replaced;
     }
 
     private static String asterisks(String hidden) {

@@ -3,6 +3,7 @@ package io.schism.core.internal.supervisor;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.spi.process.CrashReport.Severity;
 import io.schism.base.spi.crash.RuntimeMessage;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.results.spi.run.Incident.LoggedError;
@@ -13,8 +14,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** An exit together with what the log says about it. Immutable. */
-record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
+/**
+ * An exit together with what the log says about it. Immutable.
+ *
+ * @param report decides what caused the exit
+ * @param shown the same without the user's data, for whatever is printed or stored
+ */
+record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report, Optional<CrashReport> shown) {
     /** The statuses after SIGHUP, SIGINT, SIGKILL and SIGTERM, which come from outside a process. */
     private static final Set<Integer> KILLED = Set.of(129, 130, 137, 143);
 
@@ -30,7 +36,8 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
     private static final int LAST_MESSAGES = 20;
 
     static ExitDiagnosis of(ProcessExit exit) {
-        return new ExitDiagnosis(exit, CrashReport.in(exit.log()));
+        List<String> hidden = exit.log().stream().map(Secrets::hidePlaces).toList();
+        return new ExitDiagnosis(exit, CrashReport.in(exit.log()), CrashReport.in(hidden));
     }
 
     Severity severity() {
@@ -80,10 +87,7 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
             case FATAL -> mentions(cause);
             // A logger prints its own message before the exception.
             case ERROR ->
-                !failed()
-                        || lines().stream()
-                                .filter(line -> !line.startsWith(" "))
-                                .anyMatch(cause.asPredicate());
+                !failed() || loggedLines().filter(line -> !line.startsWith(" ")).anyMatch(cause.asPredicate());
             case NONE -> true;
         };
     }
@@ -121,34 +125,37 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
     private boolean mentions(Predicate<String> sought) {
         return Stream.concat(
                         report.map(CrashReport::message).stream(),
-                        lines().stream().filter(line -> line.startsWith(RuntimeMessage.CAUSED_BY)))
+                        loggedLines().filter(line -> line.startsWith(RuntimeMessage.CAUSED_BY)))
                 .anyMatch(sought);
+    }
+
+    private Stream<String> loggedLines() {
+        return report.stream().flatMap(found -> found.lines().stream());
     }
 
     /** Returns what identifies this kind of exit across runs. */
     String signature() {
         String program = exit.companion().isEmpty() ? "" : exit.companion() + ", ";
         return program
-                + (severity() == Severity.NONE
-                        ? "exit status " + exit.status()
-                        : report.orElseThrow().signature());
+                + shown.filter(found -> found.severity() != Severity.NONE)
+                        .map(CrashReport::signature)
+                        .orElse("exit status " + exit.status());
     }
 
     List<LoggedError> errors() {
-        return report.map(found -> new LoggedError(found.message(), false)).stream()
+        return shown.map(found -> new LoggedError(found.message(), false)).stream()
                 .toList();
     }
 
     List<String> lines() {
-        return report.map(CrashReport::lines).orElse(List.of());
+        return shown.map(CrashReport::lines).orElse(List.of());
     }
 
     /** Describes the exit, given its time in nanoseconds since the start of the run. */
     String describe(long time) {
         return (exit.companion().isEmpty() ? "" : "the " + exit.companion() + " of ") + exit.node() + " exited"
                 + (exit.status() == null ? "" : " with status " + exit.status()) + Formats.at(time)
-                + report.map(found ->
-                                (found.severity() == Severity.NONE ? ", after logging: " : ": ") + found.message())
+                + shown.map(found -> (found.severity() == Severity.NONE ? ", after logging: " : ": ") + found.message())
                         .orElse("");
     }
 }

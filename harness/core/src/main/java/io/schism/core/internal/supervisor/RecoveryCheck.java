@@ -7,6 +7,7 @@ import io.schism.api.spi.process.ExitWatch;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns;
 import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.SystemFailure;
@@ -498,6 +499,7 @@ public final class RecoveryCheck {
         return environment
                 .logTail(node, lines)
                 .lines()
+                .map(Secrets::hidePlaces)
                 .map(CrashReport::printable)
                 .toList();
     }

@@ -3,6 +3,7 @@ package io.schism.ssh.internal;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.spi.process.ExitWatch;
 import io.schism.linux.spi.clock.VdsoClocks;
 import io.schism.linux.spi.image.ImageSpec;
@@ -153,7 +154,8 @@ final class SshProcesses implements ProcessControl {
             State launched = parseState(machine.run(command("launch", root, localLaunch)));
             exits.watch(node);
             if (launched == State.DEAD) {
-                throw new FaultException(node + " exited immediately on " + machine.host() + ": "
+                throw new FaultException(node + " exited immediately on " + machine.host()
+                        + CrashReport.clause(machine.run("log_tail", ExitWatch.LOG_LINES)) + "; its log ends with: "
                         + machine.run("log_tail", 3).replace('\n', ' '));
             }
             clocks.started(node);

@@ -32,7 +32,8 @@ public final class EtcdBackup {
             Pattern.compile("\"caller\":\"[^\\n]*?\"value\":\"((?:[^\"\\\\\\n]++|\\\\.)++)"),
             Pattern.compile("\\(hex\\)([0-9a-f]++)"),
             Pattern.compile("(?m)^\\t?panic: [^\\n]*?(?:[\"{/]|\\[(?=\\d+ \\d)|(?i:key|value)[:=] ?)([^\\n]++)"),
-            Pattern.compile("\"level\":\"(?:fatal|panic)\"[^\\n]*?\\\\\"((?:[^\"\\\\\\n]++|\\\\.)++)"));
+            // \G continues with the further fields of the same entry.
+            Pattern.compile("(?:\"level\":\"(?:fatal|panic)\"|\\G(?!\\A))[^\\n]*?\\\\\"((?:[^\"\\\\\\n]++|\\\\.)++)"));
 
     private final Path file;
     private final Consumer<String> progress;

@@ -22,6 +22,17 @@ class EtcdBackupTest {
     }
 
     @Test
+    void masksWhatEachFieldOfAFatalEntryQuotes() {
+        EtcdBackup.hideLoggedKeys();
+        String log = """
+                {"level":"fatal","msg":"lost \\"%s","error":"at \\"%s"}
+                {"level":"info","msg":"joined \\"n1\\""}
+                """;
+
+        assertThat(Secrets.blankProse(log.formatted("/a", "/bc"))).isEqualTo(log.formatted("**", "***"));
+    }
+
+    @Test
     void takesTheLastQuotaAsEtcdDoes() {
         String flag = "--quota-backend-bytes=";
 
