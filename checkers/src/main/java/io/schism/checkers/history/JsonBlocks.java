@@ -92,8 +92,7 @@ final class JsonBlocks implements AutoCloseable {
      *
      * @throws MalformedHistoryException or {@link IOException} if the file must be read sequentially
      */
-    @Nullable
-    List<Operation> next() throws IOException {
+    @Nullable List<Operation> next() throws IOException {
         while (!exhausted && ahead.size() <= 2 * threads) {
             Block block = spare.isEmpty() ? new Block(options, processes) : spare.pop();
             fill(block);
@@ -235,7 +234,7 @@ final class JsonBlocks implements AutoCloseable {
                 }
                 Operation plain = options.independentTuples() ? null : scanner.scan(bytes, at, NO_INDEX);
                 // The scanner does not know whether a renamed operation needs a value.
-                if (plain == null || (plain.value() == null && isResult(plain) && isRenamed(plain))) {
+                if (plain == null || (plain.value() == null && isRenamed(plain) && isResult(plain))) {
                     at = parseWithJackson(at, ++surplus > MAX_SURPLUS_OF_OTHER_LINES);
                 } else {
                     add(plain);

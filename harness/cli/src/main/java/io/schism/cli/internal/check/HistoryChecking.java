@@ -198,7 +198,7 @@ final class HistoryChecking {
         if (history instanceof StreamedRecording) {
             throw new NotStreamableException("a call has no value");
         }
-        MissingValues missing = new MissingValues(recorded.history(), result, options.initial());
+        MissingValues missing = new MissingValues(recorded.history(), result, options);
         HistoryChecking rest = new HistoryChecking(
                 source, Recording.Loaded.of(recorded.withHistory(missing.rest())), request, List.of());
         rest.name = name;
@@ -213,7 +213,7 @@ final class HistoryChecking {
                     result.checker(),
                     missing.describe() + ", which may explain the violation; record what each operation wrote or read");
         }
-        notes.add("The violation holds although " + missing.describe());
+        notes.add(missing.justification());
         return regardless;
     }
 

@@ -2,8 +2,10 @@ package io.schism.cli.internal.check;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.model.NullRead;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,19 +20,21 @@ import org.jspecify.annotations.Nullable;
  * whatever the values were.
  *
  * <ul>
- *   <li>A call without its result becomes indeterminate.
+ *   <li>A call without its result becomes indeterminate, and a query without its argument is dropped.
  *   <li>In a linearizable register, a write without a value takes with it what may have observed it: everything up to
  *       the next write.
  *   <li>In a set that only grows, an add without a value takes with it the elements that no other add explains.
  *   <li>In any other model, it takes its key with it.
  * </ul>
  *
- * <p>A write of null counts as one without a value, because many recorders cannot tell them apart. Single use.
+ * <p>A write of null counts as one without a value, because many recorders cannot tell them apart, unless the history
+ * {@linkplain NullWrites shows otherwise}. A transaction lacks nothing if its completion has all values. Single use.
  */
 final class MissingValues {
     private static final Set<String> REGISTERS = Set.of("register", "cas-register", "kv");
     private static final Set<String> REGISTER_UPDATES = Set.of("write", "put", "append", "cas", "write-at-version");
     private static final Set<String> READS = Set.of("read", "get");
+    private static final Set<String> QUERIES = Set.of("contains", "echo");
     private static final Set<String> OVERWRITES = Set.of("write", "put", "delete");
     private static final Set<String> WRITE_STEPS = Set.of("w", "write", "append", "send");
     private static final Set<String> OTHERS_WITH_ARGUMENT = Set.of(
@@ -53,12 +57,11 @@ final class MissingValues {
     private static final String BANK = "bank";
 
     /** An invocation and its completion, by their place in the history. */
-    private static final class Call {
+    private final class Call {
         final Operation invocation;
         final int start;
 
-        @Nullable
-        Operation completion;
+        @Nullable Operation completion;
 
         /** Whether it overlaps the time in which its key may hold an unknown value. */
         boolean exposed;
@@ -72,8 +75,26 @@ final class MissingValues {
             return completion != null && completion.type() == type && !completion.valueAssumed();
         }
 
+        /** Returns the steps of a transaction that only its completion states in full. */
+        Optional<List<?>> completedSteps() {
+            return in(invocation)
+                            && completion != null
+                            && ended(Operation.Type.OK)
+                            && completion.value() instanceof List<?> steps
+                            && ValueCensus.areSteps(steps)
+                            && steps.stream().noneMatch(step -> isUnknownStep(step) || isSend(step))
+                    ? Optional.of(steps)
+                    : Optional.empty();
+        }
+
+        boolean lacksArgument() {
+            return in(invocation)
+                    && !(nullIsAValue && NullWrites.isOne(invocation))
+                    && completedSteps().isEmpty();
+        }
+
         boolean writesUnknown() {
-            return in(invocation) && !ended(Operation.Type.FAIL);
+            return lacksArgument() && !ended(Operation.Type.FAIL) && !QUERIES.contains(invocation.f());
         }
     }
 
@@ -94,11 +115,12 @@ final class MissingValues {
     private final boolean registers;
     private final boolean sets;
     private final boolean bank;
+    private final boolean nullIsAValue;
     private final List<?> initialElements;
     private final Map<Optional<Object>, Set<@Nullable Object>> elements = new HashMap<>();
 
-    /** Prepares to reconsider the result of checking the history from this initial value. */
-    MissingValues(History history, CheckResult result, @Nullable Object initial) {
+    /** Prepares to reconsider the result of checking the history with these options. */
+    MissingValues(History history, CheckResult result, CheckerOptions options) {
         record Linearized(String model) {}
         List<CheckResult> violated = (result.parts().isEmpty() ? List.of(result) : result.parts())
                 .stream().filter(part -> part.verdict() == result.verdict()).toList();
@@ -109,7 +131,9 @@ final class MissingValues {
                                 .isPresent());
         sets = violated.stream().allMatch(part -> SETS.contains(part.checker()));
         bank = violated.stream().allMatch(part -> part.checker().equals(BANK));
-        initialElements = initial instanceof List<?> list ? list : List.of();
+        nullIsAValue =
+                registers && options.nullRead() == NullRead.UNSET && NullWrites.areObserved(history, options.initial());
+        initialElements = options.initial() instanceof List<?> list ? list : List.of();
         operations = history.operations();
         pair();
         findDoubts();
@@ -148,6 +172,18 @@ final class MissingValues {
                 && (step.size() == 2 || (step.size() == 3 && step.get(2) == null))
                 && step.get(0) instanceof String f
                 && WRITE_STEPS.contains(f);
+    }
+
+    /** The completion of a send has an offset where the other steps have their value. */
+    private static boolean isSend(@Nullable Object step) {
+        return step instanceof List<?> parts && "send".equals(parts.get(0));
+    }
+
+    /** Says why a violation in the {@link #rest} counts. */
+    String justification() {
+        return nullIsAValue
+                ? "Assumed that a write of null wrote null, because a read returned that"
+                : "The violation holds although " + describe();
     }
 
     /** Names the first call without a value, as a clause. */
@@ -233,9 +269,11 @@ final class MissingValues {
     private Optional<Operation> kept(Operation recorded, Call call) {
         Operation operation = recorded.type() != Operation.Type.INVOKE && recorded.valueAssumed()
                 ? recorded.withType(Operation.Type.INFO).withCall(recorded.f(), call.invocation.value())
-                : recorded;
+                : call.completedSteps()
+                        .map(steps -> recorded.withCall(recorded.f(), steps))
+                        .orElse(recorded);
         boolean doubted = doubts.containsKey(keyOf(call));
-        if (in(call.invocation) && !call.writesUnknown()) {
+        if (call.lacksArgument() && !call.writesUnknown()) {
             return Optional.empty();
         }
         if (sets) {

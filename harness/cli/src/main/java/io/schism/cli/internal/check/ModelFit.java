@@ -98,9 +98,7 @@ final class ModelFit {
             if (!operation.ofClient()) {
                 return;
             }
-            if (operation.value() instanceof List<?> list
-                    && !list.isEmpty()
-                    && list.stream().allMatch(each -> each instanceof List<?> step && ValueCensus.isStep(step))) {
+            if (operation.value() instanceof List<?> list && ValueCensus.areSteps(list)) {
                 for (Object each : list) {
                     accept(operation.type(), String.valueOf(((List<?>) each).get(0)), ((List<?>) each).get(2));
                 }

@@ -47,11 +47,9 @@ final class ValueCensus {
         final String noun;
         final Map<Object, Place> fields = new HashMap<>();
 
-        @Nullable
-        Sample number;
+        @Nullable Sample number;
 
-        @Nullable
-        Sample text;
+        @Nullable Sample text;
 
         Place(String noun) {
             this.noun = noun;
@@ -167,8 +165,7 @@ final class ValueCensus {
     }
 
     /** Converts the initial value as {@link #withNumbers} converts the operations. */
-    @Nullable
-    Object initialWithNumbers(@Nullable Object initial, boolean byKey) {
+    @Nullable Object initialWithNumbers(@Nullable Object initial, boolean byKey) {
         if (!byKey || initial == null) {
             return convert(convert(initial, values), stepValues);
         }
@@ -191,8 +188,12 @@ final class ValueCensus {
         return pairs;
     }
 
-    /** Returns whether the list is a step of a transaction, {@code [f key value]}. */
-    static boolean isStep(List<?> list) {
+    /** Returns whether the list is a transaction, whose steps are {@code [f key value]}. */
+    static boolean areSteps(List<?> list) {
+        return !list.isEmpty() && list.stream().allMatch(each -> each instanceof List<?> step && isStep(step));
+    }
+
+    private static boolean isStep(List<?> list) {
         return list.size() == 3 && list.get(0) instanceof String f && STEPS.contains(f);
     }
 

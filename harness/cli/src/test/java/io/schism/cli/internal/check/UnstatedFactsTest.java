@@ -42,6 +42,7 @@ class UnstatedFactsTest {
             fifo-queue unordered-queue total-queue | enqueue 1 =; enqueue 2 =; dequeue - 1; dequeue - 2
             total-queue | enqueue 1 =; enqueue 2 =; dequeue - 1; drain - [2]
             rw-register multi-register | txn [["w",1,7]] =; txn [["w",1,8]] =; txn [["r",1,null]] [["r",1,8]]
+            rw-register multi-register | txn [["w",1,null]] [["w",1,7]]; txn [["r",1,null]] [["r",1,7]]
             multi-register | txn [["write",1,7]] =; txn [["write",1,8]] =; txn [["read",1,null]] [["read",1,8]]
             long-fork | txn [["w",1,7]] =; txn [["w",2,7]] =; txn [["r",1,null],["r",2,null]] [["r",1,7],["r",2,7]]
             list-append | txn [["append",1,7]] =; txn [["append",1,8]] =; txn [["r",1,null]] [["r",1,[7,8]]]
@@ -84,7 +85,17 @@ class UnstatedFactsTest {
             write 1 =; read null 1; write null =; read null 2 | --model register | 2 | has no value
             write 1 =; read - 1; write 2 =; read - -; read - 2 | | 2 | the read (operation 7) has no value
             read - -; write 1 =; read - 1 | | 0 | Assumed that an absent result is null
+            write 1 =; write 2 =; write null =; read null 1 | | 2 | the write (operation 4) has no value
+            read null null; write null =; write 1 =; write 2 =; write null =; read null 1 | | 2 | has no value
+            write 1 =; write null =; read null null; write null =; read null 2 | | 2 | has no value
+            write 1 =; write null =; read null null; write 2 =; write null =; read null 1 | --null-read any | 2 | has no value
+            # The file states these values in another way.
+            write 1 =; write null =; read null null; write 2 =; write null =; read null 2 | | 1 | a write of null wrote null
+            write 1 =; cas [1,null] =; read null null; write 2 =; cas [2,null] =; read null 2 | | 1 | Stale read
+            txn null [["append",1,7]]; txn null [["r",1,[7]]]; txn null [["r",1,[]]] | | 1 | G-single
+            txn [["w",1,null]] [["w",1,7]]; txn [["w",1,null]] [["w",1,8]]; txn [["r",1,null]] [["r",1,7]] | | 1 | holds although
             # These violations hold for any value.
+            echo null =; echo 1 2 | | 1 | Wrong echo
             write 1 =; write 2 =; read - 1; write - - | | 1 | Stale read
             write - -; read - 9; write 1 =; write 2 =; read - 1 | | 1 | Stale read
             write - -; cas [9,1] =; write 2 =; read - 1 | | 1 | Stale read
