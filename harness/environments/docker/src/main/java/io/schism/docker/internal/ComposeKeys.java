@@ -88,8 +88,9 @@ final class ComposeKeys {
 
     private static final Keys RESOURCE = keys("name external labels");
 
-    private static final Keys IPAM =
-            keys("").with("driver", text("default")).with("config", keys("subnet ip_range gateway aux_addresses"));
+    private static final Keys IPAM = keys("options")
+            .with("driver", text("default"))
+            .with("config", keys("subnet ip_range gateway aux_addresses"));
 
     private static final Keys FILE = keys("name version include services models")
             .with("volumes", named(RESOURCE.with("driver driver_opts", ANYTHING)))

@@ -84,6 +84,7 @@ class ComposeModelTest {
     void passesExtensionsAndTheUsersOwnNames() throws IOException {
         ComposeModel model = model("""
                 {"x-a": {privileged: true}, volumes: {devices: {"x-b": 1}},
+                 networks: {devices: {ipam: {options: {own: "1"}}}},
                  services: {a: {"x-c": 1, unset: null, environment: {privileged: "1"}, build: {"x-d": 1},
                    networks: {devices: null}, pre_start: [{"x-e": 1}]}}}
                 """);
