@@ -465,13 +465,18 @@ public record CampaignTarget(
      * this machine lacks, which runs skip.
      */
     boolean covers(CampaignTarget stored, Matrix matrix) {
-        return options.equals(stored.options)
+        return hasOptionsOf(stored)
                 && !builds.differFrom(stored.builds)
                 && workloads.containsAll(stored.workloads)
                 && (!stored.explores() || (explores() && lockStepOptions().equals(stored.lockStepOptions())))
                 && stored.faults.stream()
                         .allMatch(fault ->
                                 matrix.allows(fault) && (faults.contains(fault) || leftOut.containsKey(fault)));
+    }
+
+    /** A stored target may have the arguments of its client in clear. */
+    boolean hasOptionsOf(CampaignTarget stored) {
+        return options.equals(stored.options.withProgramSealed());
     }
 
     /** Returns whether the target has at least one workload and one fault. */

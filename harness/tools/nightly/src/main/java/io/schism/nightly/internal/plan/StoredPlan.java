@@ -104,8 +104,8 @@ public record StoredPlan(
     public Optional<CampaignTarget> otherBuilds(List<CampaignTarget> current) {
         return targets.stream()
                 .filter(target -> current.stream()
-                        .anyMatch(now -> now.options().equals(target.options())
-                                && now.builds().differFrom(target.builds())))
+                        .anyMatch(
+                                now -> now.hasOptionsOf(target) && now.builds().differFrom(target.builds())))
                 .findFirst();
     }
 

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -35,9 +36,23 @@ public record RunReproducer(TestSpec test) {
     private static final int MAX_DESCRIBED_FAULTS = 3;
     private static final Pattern NAME = Pattern.compile("\\w[\\w.-]*");
 
-    /** Takes a test from a source that the user {@linkplain TestSpec#untrusted may not trust}. */
+    /**
+     * Takes a test from a source that the user {@linkplain TestSpec#untrusted may not trust}. If that has the arguments
+     * of its client in clear, also in its target's name, they are not passed on.
+     */
     public static RunReproducer untrusted(TestSpec recorded) {
-        return new RunReproducer(recorded.untrusted());
+        TestSpec sealed = recorded.withProgramSealed();
+        Optional<String> target =
+                recorded.find(TestKey.TARGET_NAME).map(name -> name.replace(programIn(recorded), programIn(sealed)));
+        return new RunReproducer(
+                sealed.withOptional(TestKey.TARGET_NAME, target).untrusted());
+    }
+
+    /** Returns a test's client program as the name of its target has it. */
+    private static String programIn(TestSpec test) {
+        String setting = ClientProgramProvider.SETTING;
+        Map<String, String> program = Map.of(setting, test.get(TestKey.SET).getOrDefault(setting, ""));
+        return Fingerprint.software("", "", Optional.empty(), program);
     }
 
     /** Returns the failure to look for; by default, any. */

@@ -38,6 +38,26 @@ class StoredPlanTest {
     private Baseline baseline = Baseline.EMPTY;
 
     @Test
+    void planWithTheArgumentsOfItsClientInClearResumesOnlyWithThose() {
+        StoredPlan stored = new StoredPlan(
+                "night", 1, List.of(target(client("./c -pOne"))), List.of(), RunChooser.History.of(List.of()));
+        Matrix matrix = Matrix.all(Plugins.installed());
+
+        stored.requireWithin(matrix, List.of(target(client("./c -pOne").withProgramSealed())));
+        assertThatThrownBy(() -> stored.requireWithin(
+                        matrix, List.of(target(client("./c -pTwo").withProgramSealed()))))
+                .hasMessageContaining("the matrix does not offer");
+    }
+
+    private static TestSpec client(String command) {
+        return TestSpec.EMPTY.withSettings(Map.of("program", command));
+    }
+
+    private static CampaignTarget target(TestSpec options) {
+        return new CampaignTarget("custom", options, TARGET.workloads(), TARGET.faults(), 1, Map.of(), "");
+    }
+
+    @Test
     void fileHasTheSameRunsAndDigestWithoutTheEarlierCampaigns() throws IOException {
         StoredPlan withoutHistory = plan("tonight", Optional.empty());
         addEarlierCampaign();

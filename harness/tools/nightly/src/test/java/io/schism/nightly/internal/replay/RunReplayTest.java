@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -45,6 +46,21 @@ class RunReplayTest {
     @BeforeEach
     void storeRun() throws IOException {
         scripted = new ScriptedRuns(directory);
+    }
+
+    @Test
+    void passesOnNoArgumentOfAClientThatWasStoredInClear() {
+        String former = "custom program=./c -pWq4-stored, external";
+        TestSpec recorded = TestSpec.EMPTY
+                .withSettings(Map.of("program", "./c -pWq4-stored"))
+                .with(TestKey.TARGET_NAME, former);
+
+        TestSpec replayed = RunReproducer.untrusted(recorded).test();
+
+        assertThat(replayed.toMap().toString()).doesNotContain("Wq4");
+        assertThat(Secrets.originals(replayed.get(TestKey.TARGET_NAME)))
+                .as("the name that baselines have")
+                .contains(former);
     }
 
     @Test
