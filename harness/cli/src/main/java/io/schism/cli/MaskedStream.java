@@ -20,6 +20,6 @@ final class MaskedStream extends FilterOutputStream {
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
         String text = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
-        out.write(Secrets.maskOutput(text).getBytes(StandardCharsets.ISO_8859_1));
+        out.write(Secrets.maskMessage(text).getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -71,8 +71,11 @@ class SecretsIT {
                 }
 
                 protected List<String> command(ProcessNode node, List<ProcessNode> nodes) {
-                    if (System.getenv("ADAPTER_LOGS") != null) System.out.println("the adapter logs " + all());
-                    return List.of("sh", "-c", "printf 'started with %s\\n' \\"$0\\"; exec sleep 300", all());
+                    String unknown = System.getenv().getOrDefault("ADAPTER_LOGS", "");
+                    if (!unknown.isEmpty()) System.out.println("the adapter logs " + all() + " Authorization: " + unknown);
+                    return List.of("sh", "-c", "printf 'started with %s\\n' \\"$0\\";"
+                            + " while :; do echo calling db://me:$1@db; sleep 0.02; done | tee $(readlink /proc/$$/fd/1).1",
+                            all(), unknown);
                 }
 
                 public ClusterClient client() {
@@ -155,7 +158,7 @@ class SecretsIT {
     void aRunKeepsItsVerdictAndIsReplayedWithRotatedSecrets() throws Exception {
         List<String> test = new ArrayList<>(List.of("test", "--system=echoing", "--time-limit=1s", "--faults=none"));
         settings().forEach((name, value) -> test.addAll(List.of("--set", name + "=" + value)));
-        String found = schism(1, Map.of("ADAPTER_LOGS", "on"), test);
+        String found = schism(1, Map.of("ADAPTER_LOGS", secret()), test);
         String run = outputs.resolve("runs/latest").toRealPath().toString();
         List<String> replay = List.of(
                 "replay",
@@ -172,6 +175,9 @@ class SecretsIT {
 
         assertThat(refused).hasLineCount(1).contains("environment variable SCHISM_SECRET_");
         assertThat(found).contains("INVALID", "the adapter logs");
+        assertThat(Path.of(run, "nodes/n1/output.log.1"))
+                .content(StandardCharsets.UTF_8)
+                .contains("calling db://me:***");
         assertThat(Path.of(run, "nodes/n1/output.log"))
                 .content(StandardCharsets.UTF_8)
                 .contains("started with ****");

@@ -67,8 +67,11 @@ public record CrashReport(Severity severity, String message, String frame, List<
 
     /** Finds the last fatal error, or else a recent error, or else the last message. Empty if there is no message. */
     public static Optional<CrashReport> in(List<String> log) {
-        List<String> lines =
-                log.stream().map(line -> Texts.fit(line, MAX_LINE_LENGTH)).toList();
+        // A secret is recognized only in a whole line, so it is masked before the lines are cut.
+        List<String> lines = Stream.of(
+                        Secrets.blankProse(String.join("\n", log)).split("\n", -1))
+                .map(line -> Texts.fit(line, MAX_LINE_LENGTH))
+                .toList();
         int error = -1;
         int last = -1;
         int messages = 0;
@@ -99,8 +102,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
 
     /** Returns a colon and the panic or the error that ends a log, without secrets; empty if there is none. */
     public static String clause(String log) {
-        // A secret is recognized only in a whole line, and a report cuts its lines.
-        return in(Secrets.blankProse(log).lines().toList())
+        return in(log.lines().toList())
                 .filter(crash -> crash.severity != Severity.NONE)
                 .map(crash -> ": " + crash.message
                         + crash.rootCause().map(cause -> ", caused by " + cause).orElse(""))
@@ -175,9 +177,9 @@ public record CrashReport(Severity severity, String message, String frame, List<
         return Texts.fit(text, MAX_SIGNATURE_LENGTH);
     }
 
-    /** Returns a log line without control characters, and cut to a readable length. */
+    /** Returns a log line without secrets or control characters, and cut to a readable length. */
     public static String printable(String line) {
-        return Texts.blankControls(Texts.fit(line, MAX_LINE_LENGTH));
+        return Texts.blankControls(Texts.fit(Secrets.blankProse(line), MAX_LINE_LENGTH));
     }
 
     /**

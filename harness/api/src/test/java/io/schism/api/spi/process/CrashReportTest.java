@@ -67,6 +67,16 @@ class CrashReportTest {
     }
 
     @Test
+    void hidesAPasswordBeforeItCutsALine() {
+        String line = "panic: cannot reach db://me:" + "Wq5".repeat(150) + "@host " + "x".repeat(5_000);
+
+        assertThat(List.of(
+                        CrashReport.printable(line),
+                        CrashReport.in(List.of(line)).orElseThrow().toString()))
+                .allSatisfy(text -> assertThat(text).contains("db://me:***").doesNotContain("Wq5"));
+    }
+
+    @Test
     void signatureIgnoresValues() {
         assertThat(panic("entry 17 of n1 (8e9e05c5) is missing from /runs/a/wal", "Read.func1"))
                 .isEqualTo(panic("entry 4096 of n3 (b2c) is missing from /tmp/b/wal", "Read.func2"))

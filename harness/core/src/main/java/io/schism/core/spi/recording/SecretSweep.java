@@ -2,6 +2,7 @@ package io.schism.core.spi.recording;
 
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.results.spi.logs.MergedLog;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -29,7 +30,8 @@ public final class SecretSweep implements AutoCloseable {
     private static final int OVERLAP_BYTES = 16 << 10;
 
     /** The history is masked as it is written. A node's other files may be on a disk that a fault has stalled. */
-    private static final Pattern LOG = Pattern.compile("(?!history\\.).*\\.(log|jsonl|txt)");
+    private static final Pattern LOG =
+            Pattern.compile("(?!history\\.).*\\.(jsonl|txt)|" + MergedLog.FILE_NAME.pattern());
 
     private final Path run;
     private final Consumer<String> warnings;
@@ -49,9 +51,14 @@ public final class SecretSweep implements AutoCloseable {
      */
     public static SecretSweep start(Path run, Consumer<String> warnings) {
         SecretSweep sweep = new SecretSweep(run, warnings);
-        var unused = sweep.timer.scheduleWithFixedDelay(
-                () -> sweep.sweep(retriedLater -> {}), PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        var unused =
+                sweep.timer.scheduleWithFixedDelay(sweep::catchUp, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
         return sweep;
+    }
+
+    /** Masks what has been logged so far. Call this before a verdict or a report quotes the logs. */
+    public void catchUp() {
+        sweep(retriedLater -> {});
     }
 
     private synchronized void sweep(Consumer<String> failures) {

@@ -104,11 +104,11 @@ public final class TestRun {
         RunDirectory directory = RunStore.at(configuration().runs()).create(info);
         try (RunLock lock = RunLock.hold(directory.path());
                 SecretSweep sweep = SecretSweep.start(directory.path(), run.progressLog())) {
-            return execute(info, directory);
+            return execute(info, directory, sweep);
         }
     }
 
-    private RunOutcome execute(RunInfo info, RunDirectory directory) {
+    private RunOutcome execute(RunInfo info, RunDirectory directory, SecretSweep sweep) {
         directory.writeTest(configuration().test());
         run.progressLog()
                 .accept("run " + directory.path() + ", seed " + configuration().seed());
@@ -152,6 +152,7 @@ public final class TestRun {
             run.abort(failure);
         }
         Optional<InputException> mistake = load.finish();
+        sweep.catchUp();
         CheckResult result = scope.addTo(
                 failFast.confirm(conclusion.check()),
                 recording.checking.options().checkers());
