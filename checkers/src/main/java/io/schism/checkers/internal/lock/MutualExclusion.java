@@ -63,6 +63,10 @@ public final class MutualExclusion implements IncrementalChecker {
         /** False as long as an earlier release that timed out may have ended this hold. */
         boolean definite;
 
+        boolean closed;
+        /** The races that this hold is part of, until it is closed. */
+        final List<Race> races = new ArrayList<>(0);
+
         Hold(OperationPair acquire, long acquisitions, boolean definite) {
             this.acquire = acquire;
             this.definite = definite;
@@ -89,6 +93,20 @@ public final class MutualExclusion implements IncrementalChecker {
     }
 
     private record Overlap(Hold first, OperationPair second) {}
+
+    /**
+     * Two holds whose acquires were concurrent. A late release may have ended the second before the first began, so they
+     * overlap only if the second turns out to be definite.
+     */
+    private record Race(Hold first, Hold second) {
+        boolean overlaps() {
+            return first.closed
+                    && second.closed
+                    && first.definite
+                    && second.definite
+                    && first.end.index() > second.acquire.response().index();
+        }
+    }
 
     private static final class Check extends PairedCheck {
         private static final Comparator<Overlap> ORDER = Comparator.comparingLong(
@@ -176,19 +194,21 @@ public final class MutualExclusion implements IncrementalChecker {
             acquired++;
             Lock lock = lockOf(acquire);
             boolean definite = !mayBeReleasedLate(acquire);
+            Hold hold = new Hold(acquire, ++lock.acquisitions, definite);
             for (Hold other : lock.collecting) {
                 if (definite
                         || acquire.invocation().index()
                                 > other.acquire.response().index()) {
                     other.later.add(acquire);
                 } else {
-                    // This hold may have begun and ended before the other one began.
+                    Race race = new Race(other, hold);
+                    other.races.add(race);
+                    hold.races.add(race);
                     other.acquisitionsAtStart++;
                     other.acquisitionsAtEnd++;
                 }
             }
             lock.collecting.removeIf(other -> other.later.size() >= evidence);
-            Hold hold = new Hold(acquire, ++lock.acquisitions, definite);
             lock.collecting.add(hold);
             return hold;
         }
@@ -208,10 +228,23 @@ public final class MutualExclusion implements IncrementalChecker {
                 indefinite++;
             } else if (count > 0) {
                 overlaps += count;
-                hold.later.stream().limit(count).forEach(second -> first.add(new Overlap(hold, second)));
-                first.sort(ORDER);
-                first.subList(Math.min(evidence, first.size()), first.size()).clear();
+                hold.later.stream().limit(count).forEach(second -> keep(new Overlap(hold, second)));
             }
+            hold.closed = true;
+            for (Race race : hold.races) {
+                if (race.overlaps()) {
+                    findings.markViolated();
+                    overlaps++;
+                    keep(new Overlap(race.first(), race.second().acquire));
+                }
+            }
+            hold.races.clear();
+        }
+
+        private void keep(Overlap overlap) {
+            first.add(overlap);
+            first.sort(ORDER);
+            first.subList(Math.min(evidence, first.size()), first.size()).clear();
         }
 
         private void report(Overlap overlap) {

@@ -40,6 +40,10 @@ class MutualExclusionTest {
             0 invoke release ~ 0 info release ~ 0 invoke acquire ~ 0 ok acquire ~ 1 invoke acquire ~ 1 ok acquire ~ 0 invoke release ~ 0 ok release | INVALID
             1 invoke release ~ 1 info release ~ 0 invoke acquire ~ 0 ok acquire ~ 1 invoke acquire ~ 1 ok acquire ~ 0 invoke release ~ 0 fail release | INVALID
             1 invoke release ~ 1 info release ~ 1 invoke acquire ~ 0 invoke acquire ~ 0 ok acquire ~ 1 ok acquire ~ 0 invoke release ~ 0 ok release | VALID
+            1 invoke release ~ 1 info release ~ 1 invoke acquire ~ 0 invoke acquire ~ 0 ok acquire ~ 1 ok acquire ~ 0 invoke release ~ 0 ok release ~ 1 invoke release ~ 1 ok release | INVALID
+            1 invoke release ~ 1 info release ~ 1 invoke acquire ~ 0 invoke acquire ~ 0 ok acquire ~ 1 ok acquire ~ 1 invoke release ~ 1 ok release ~ 0 invoke release ~ 0 ok release | INVALID
+            1 invoke release ~ 1 info release ~ 1 invoke acquire ~ 0 invoke acquire ~ 0 ok acquire ~ 1 ok acquire ~ 1 invoke release ~ 1 ok release | VALID
+            1 invoke release ~ 1 info release ~ 1 invoke acquire ~ 0 invoke acquire ~ 0 ok acquire ~ 1 ok acquire ~ 0 invoke release ~ 0 ok release ~ 1 invoke release ~ 1 fail release | VALID
             """)
     void returnsExpectedVerdict(String text, Verdict expected) {
         assertThat(check(text).verdict()).isEqualTo(expected);
