@@ -20,6 +20,7 @@ import io.schism.core.spi.options.Environments;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.options.Version;
+import io.schism.core.spi.plugin.ClusterProvider;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.protocol.ProtocolExtension;
 import io.schism.core.spi.run.LockStepService;
@@ -127,12 +128,15 @@ public final class Doctor {
      * environment. Asks local nodes, and starts none.
      */
     public Map<String, String> lackedBySystem(String name) {
+        // Such a class injects every fault itself. What containers lack depends on the machine and on --confine.
+        boolean injectsAll = plugins.system(name) instanceof ClusterProvider provider
+                && !(provider.cluster() instanceof OwnEnvironment);
         Map<String, String> lacked = new LinkedHashMap<>();
         for (DoctorCheck check : faults(plugins.environments().get(0).name(), name)) {
             FaultLabel label = FaultLabel.parse(check.name());
             if (!check.passed()
                     && !label.variant().isEmpty()
-                    && (plugins.system(name) instanceof OwnEnvironment
+                    && (injectsAll
                             || Capabilities.dependsOnSystem(
                                     plugins.faults().variant(label.fault(), label.variant())))) {
                 lacked.put(check.name(), check.message());
