@@ -85,8 +85,8 @@ final class AdapterCheck {
         }
     }
 
-    private static void print(PrintWriter writer, String line) {
-        writer.println(line);
+    private static void print(PrintWriter writer, String text) {
+        text.lines().forEach(writer::println);
         writer.flush();
     }
 }

@@ -6,6 +6,8 @@ import io.schism.api.spi.system.ReportFormat;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.text.ConsoleText;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.SafeWriter;
@@ -267,21 +269,13 @@ public final class Main implements Runnable, Subcommand.Root {
         if (e instanceof InputException) {
             printError(line.getErr(), String.valueOf(e.getMessage()));
             if (e instanceof AdapterException adapter) {
-                adapter.adapterTrace()
-                        .lines()
-                        .forEach(frame -> line.getErr().println(SafeWriter.line(frame.replace("\t", "    "))));
-                line.getErr().flush();
+                printMessage(line.getErr(), adapter.adapterTrace().replace("\t", "  "));
             }
             return ExitCode.USAGE.number();
         }
         if (e instanceof EnvironmentException || e instanceof RunStoreException) {
             // The first line says what is wrong and how to fix it. The tail of a node's log may follow.
-            String[] lines = String.valueOf(e.getMessage()).split("\\R", 2);
-            printError(line.getErr(), lines[0]);
-            if (lines.length > 1) {
-                lines[1].indent(2).stripTrailing().lines().map(SafeWriter::line).forEach(line.getErr()::println);
-                line.getErr().flush();
-            }
+            printMessage(line.getErr(), "schism: " + e.getMessage());
             return ExitCode.HARNESS.number();
         }
         reportCrash(e, line.getErr());
@@ -298,6 +292,13 @@ public final class Main implements Runnable, Subcommand.Root {
                         .orElseGet(() -> e + (trace ? "" : "; set " + TRACE + "=1 for a stack trace")));
         if (trace) {
             e.printStackTrace(err);
+            err.flush();
+        }
+    }
+
+    private static void printMessage(PrintWriter err, String text) {
+        if (!text.isEmpty()) {
+            ConsoleText.message(Secrets.maskOutput(text)).forEach(err::println);
             err.flush();
         }
     }

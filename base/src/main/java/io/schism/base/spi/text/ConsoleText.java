@@ -1,5 +1,7 @@
 package io.schism.base.spi.text;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,7 +14,29 @@ public final class ConsoleText {
     /** GitHub Actions obeys {@code ::} after any indentation, and {@code ##[} anywhere; Azure obeys {@code ##vso[}. */
     private static final Pattern CI_COMMAND = Pattern.compile("(?m)^(\\h*+):(?=:)|#(?=#(?:vso)?\\[)");
 
+    /** The lines that are kept at each end of a message's details. The cause of an exception is at the far end. */
+    private static final int DETAILS_AT_END = 40;
+
     private ConsoleText() {}
+
+    /**
+     * Splits an error message into {@linkplain #line lines}. Those after the first, such as a stack trace or the tail
+     * of a log, are indented, and lose their middle if they are many.
+     */
+    public static List<String> message(String text) {
+        String[] parts = text.stripTrailing().split("\\R", 2);
+        List<String> lines = new ArrayList<>(List.of(parts[0]));
+        if (parts.length > 1) {
+            parts[1].lines().forEach(detail -> lines.add("  " + detail));
+        }
+        if (lines.size() > 2 * DETAILS_AT_END + 2) {
+            List<String> middle = lines.subList(1 + DETAILS_AT_END, lines.size() - DETAILS_AT_END);
+            String omitted = "  … " + Formats.count(middle.size(), "more line");
+            middle.clear();
+            middle.add(omitted);
+        }
+        return lines.stream().map(ConsoleText::line).toList();
+    }
 
     /** Returns a text as one {@linkplain #escape escaped} line of {@linkplain Texts#abridge bounded} length. */
     public static String line(String text) {

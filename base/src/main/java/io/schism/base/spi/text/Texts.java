@@ -24,9 +24,14 @@ public final class Texts {
     /**
      * Returns a text of at most {@value #LONGEST_LINE} chars unchanged. A longer one loses the middle of each long word,
      * which leaves a sentence about large values readable, and then its own middle if it would still fill many rows.
+     *
+     * <p>The limit grows by the length of this program's arguments. A printed command repeats them, for example a long
+     * class path, and is useless if it is cut.
      */
     public static String abridge(String text) {
-        if (text.length() <= LONGEST_LINE) {
+        if (text.length() <= LONGEST_LINE
+                || text.length() - LONGEST_LINE
+                        <= System.getProperty("sun.java.command", "").length()) {
             return text;
         }
         String shortWords = LONG_WORD

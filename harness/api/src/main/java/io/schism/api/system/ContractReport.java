@@ -33,11 +33,12 @@ public record ContractReport(List<Result> results) {
      *     skipped
      */
     public record Result(String id, Status status, String message) {
-        /** Formats the result as a row of the report. */
+        /** Formats the result as a row of the report, with any stack trace or log below it. */
         @Override
         public String toString() {
             String label = status == Status.FAILED ? "FAILED" : status.name().toLowerCase(Locale.ROOT);
-            return ConsoleText.line(String.format(Locale.ROOT, "%-8s %-13s %s", label, id, Secrets.mask(message)));
+            String row = String.format(Locale.ROOT, "%-8s %-13s %s", label, id, Secrets.mask(message));
+            return String.join("\n", ConsoleText.message(row));
         }
     }
 

@@ -119,7 +119,7 @@ public record SideBySideCard(List<String> context, List<ShownStep> steps) {
 
     private static List<String> wrap(String prefix, String text) {
         List<String> lines = new ArrayList<>();
-        for (String line : Texts.wrap(CommandLine.unbreakableParts(text), WIDTH - prefix.length())) {
+        for (String line : Texts.wrap(CommandLine.unbreakableParts(Texts.oneLine(text)), WIDTH - prefix.length())) {
             lines.add((lines.isEmpty() ? prefix : " ".repeat(prefix.length())) + line);
         }
         return lines;

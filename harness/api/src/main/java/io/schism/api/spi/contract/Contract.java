@@ -121,7 +121,7 @@ public record Contract(
         } catch (CheckEnded e) {
             return new ContractReport.Result(check.id(), e.status(), String.valueOf(e.getMessage()));
         } catch (AdapterException e) {
-            String trace = e.adapterTrace().indent(4);
+            String trace = e.adapterTrace().indent(2);
             return new ContractReport.Result(
                     check.id(), ContractReport.Status.FAILED, (e.getMessage() + "\n" + trace).stripTrailing());
         } catch (FaultException e) {

@@ -228,7 +228,7 @@ public final class NightlyCommand extends Subcommand {
         if (writePlan.isPresent()) {
             String description = campaign.writePlan(writePlan.get());
             if (!noSummary) {
-                printDocument(description);
+                out.println(description);
             }
             return ExitCode.VALID.number();
         }

@@ -502,7 +502,11 @@ public final class TuneCommand extends Subcommand {
 
     /** Prints the result and returns its exit code. */
     private int print(Verdict verdict, String result) {
-        printDocument(result.stripTrailing());
+        if (json) {
+            printDocument(result.stripTrailing());
+        } else {
+            result.stripTrailing().lines().forEach(out()::println);
+        }
         return ExitCode.of(verdict).number();
     }
 
