@@ -349,10 +349,9 @@ class RecognitionTest extends RecognitionFixture {
                 .contains(
                         "ratis-linearizable-reads",
                         "ratis-unwritten-acks",
-                        "ratis-composed-appends", // needs the default of Ratis, which Schism's nodes change
                         "etcd-leases-after-pause",
                         "kine-revision-reused")
-                .doesNotContain("ratis-replied-index", "grpc-proxy-lost-backlog", "jetcd-two-lock-holders");
+                .doesNotContain("ratis-composed-appends", "grpc-proxy-lost-backlog", "jetcd-two-lock-holders");
     }
 
     @Test

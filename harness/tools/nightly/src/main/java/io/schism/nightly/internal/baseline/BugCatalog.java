@@ -2,8 +2,6 @@ package io.schism.nightly.internal.baseline;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
-import io.schism.api.spi.system.VariedSettings;
-import io.schism.api.system.DatabaseProvider;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.plan.Matrix;
 import io.schism.results.spi.spec.KnownBug;
@@ -12,7 +10,6 @@ import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The known bugs of all systems. Immutable. */
 public final class BugCatalog {
@@ -33,19 +30,15 @@ public final class BugCatalog {
     }
 
     /**
-     * Returns the baseline that ships with Schism: the recognizable bugs that occur with default settings, be they
-     * Schism's or those of the system itself. Bugs that need a risky setting or workload are left
-     * out, so that turning on such a setting fails the campaign.
+     * Returns the baseline that ships with Schism: the recognizable bugs that occur with a system's default settings.
+     * Those that need a risky setting or workload are left out, so that turning on such a setting fails the campaign.
      */
     public List<KnownBug> baseline() {
-        return recognizable().stream().filter(this::occursByDefault).toList();
-    }
-
-    private boolean occursByDefault(KnownBug bug) {
-        DatabaseProvider system = plugins.system(bug.system());
-        return Stream.of(Map.<String, String>of(), VariedSettings.of(system).upstreamDefaults())
-                .anyMatch(defaults ->
-                        bug.appliesTo(Settings.of(system.parameters(), defaults).all()));
+        return recognizable().stream()
+                .filter(bug ->
+                        bug.appliesTo(Settings.of(plugins.system(bug.system()).parameters(), Map.of())
+                                .all()))
+                .toList();
     }
 
     /** Returns all bugs, in listing order. */
