@@ -2,6 +2,7 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
@@ -14,6 +15,7 @@ import io.schism.ratis.Ratis;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,8 @@ class ApplicationVerdictTest extends RecognitionFixture {
             .command("any", (any, state) -> "")
             .system();
 
+    private final Map<String, String> library = new HashMap<>(RATIS);
+
     private static CheckResult violation(String checker, String anomaly) {
         Evidence evidence = new Evidence(Anomaly.of(anomaly), anomaly, anomaly, List.of(), Map.of(), null);
         return CheckResult.invalid(checker, anomaly, Map.of(), List.of(evidence));
@@ -32,7 +36,7 @@ class ApplicationVerdictTest extends RecognitionFixture {
 
     private RunVerdict verdictOf(CheckResult... results) {
         others = List.of(results);
-        RunRecord run = record(APPLICATION.name(), RATIS).with(CheckResult.compose("run", others), List.of());
+        RunRecord run = record(APPLICATION.name(), library).with(CheckResult.compose("run", others), List.of());
         return new CheckedRun(run, HistoryArchive.of(run.history()), Optional.of(APPLICATION), List.of(), budget, false)
                 .verdict(Baseline.EMPTY, problem -> {});
     }
@@ -44,6 +48,15 @@ class ApplicationVerdictTest extends RecognitionFixture {
         assertThat(verdict.decisions())
                 .extracting(decision -> decision.status())
                 .containsExactly(Status.OLD);
+    }
+
+    @Test
+    void staleReadOfAModifiedLibraryDoesNotPass() {
+        library.put(KnownBugs.BUILD, KnownBugs.CUSTOM);
+        assertThat(verdictOf(violation("application", "stale-read")).verdict()).isEqualTo(Verdict.UNKNOWN);
+
+        library.remove(KnownBugs.BUILD); // as SOFAJRaft describes itself
+        assertThat(verdictOf(violation("application", "stale-read")).verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test

@@ -35,6 +35,7 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -160,12 +161,13 @@ public record CheckedRun(
         }
         boolean known = KnownBugs.listedBy(suspect.orElseThrow()).stream()
                 .anyMatch(bug -> bug.id().equals(failure.bug()));
-        if (known && !KnownBugs.isRelease(record.info().versions())) {
-            return Optional.of(new ReferenceEvidence.Unattributed());
-        }
         // A known crash or stall is recognized by its circumstances, which the application's own can share.
         if ((known && failure.systemFailure().isEmpty()) || failure.anomaly().equals(Anomaly.STALE_READ)) {
-            return Optional.of(new ReferenceEvidence.OfLibrary());
+            // A modified library is under test too. One that does not state its build excuses no known bug.
+            Map<String, String> library = record.info().versions();
+            boolean excused =
+                    known ? KnownBugs.isRelease(library) : !KnownBugs.CUSTOM.equals(library.get(KnownBugs.BUILD));
+            return Optional.of(excused ? new ReferenceEvidence.OfLibrary() : new ReferenceEvidence.Unattributed());
         }
         return known || List.of(ApplicationChecker.NAME, ProtocolReport.NAME).contains(failure.checker())
                 ? Optional.of(new ReferenceEvidence.Unattributed())
