@@ -93,6 +93,7 @@ class CheckStoredRunTest extends RecognitionFixture {
         String out = assertCheck(exit, status, "--baseline", Baseline.KNOWN_BUGS);
         assertThat(out).contains((exit == 0 ? "accepted  " : "NEW  ") + BUG);
         assertThat(out.contains("this build is not known to be a release")).isEqualTo(exit != 0);
+        assertThat(out.contains("accepts this only in a release")).isEqualTo(exit != 0);
     }
 
     @Test

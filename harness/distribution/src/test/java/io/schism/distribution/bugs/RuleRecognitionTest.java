@@ -2,6 +2,7 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolMode;
@@ -111,10 +112,23 @@ final class RuleRecognitionTest extends RecognitionFixture {
                 .containsExactly(bug);
         assertThat(verdict("custom", product, Baseline.EMPTY).verdict()).isEqualTo(Verdict.INVALID);
         assertThat(verdict("custom", product, shippedBaseline()).verdict()).isEqualTo(Verdict.INVALID);
-        Baseline own = new Baseline(shippedBaseline().entries().stream()
+        Baseline own = new Baseline(KnownBugs.listedBy(PLUGINS.system("ratis")).stream()
                 .map(entry -> KnownBug.of(entry.id(), "inherited"))
                 .toList());
         assertThat(verdict("custom", product, own).verdict()).isEqualTo(withBaseline);
+    }
+
+    @Test
+    void tellsAProductsUserTheLineThatAcceptsABugOfItsLibrary() {
+        Map<String, String> product = Map.of("raft-library", "ratis");
+        call("a", 0, 1, "write", 1L, 1L);
+        report(finding("ack-synced", "extendedAppend", 1));
+
+        String line = "- {id: ratis-composed-appends, reason: WHY}";
+        assertThat(classify("custom", product).label().orElseThrow().describe()).contains("--baseline", line);
+        assertThat(verdict("custom", product, new Baseline(KnownBug.parse(line)))
+                        .verdict())
+                .isEqualTo(Verdict.VALID);
     }
 
     @ParameterizedTest

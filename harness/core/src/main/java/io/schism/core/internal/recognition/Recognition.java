@@ -153,12 +153,13 @@ public final class Recognition {
                     .map(caveat -> "it is " + caveat + ", and in " + software + " it")
                     .orElse(software + (first.documented() ? " documents it, and it" : " is affected, and the bug"));
             String reason = subject + " explains every violation" + together;
-            if (!first.documented() && !KnownBugs.isRelease(run.info().versions())) {
-                reason +=
-                        "; but this build is not known to be a release, so it may have another bug with these symptoms";
-            }
             if (run.faults().stream().anyMatch(fault -> fault.is(FaultPeriod.Family.UPGRADE))) {
                 reason += "; the run changed the members' versions, so the violations may come from the other one";
+            }
+            if (!first.documented() && !KnownBugs.isRelease(run.info().versions())) {
+                reason += "; but this build is not known to be a release, so it may have another bug with these"
+                        + " symptoms. To accept it, pass --baseline a file with the line \"- {id: " + first.id()
+                        + ", reason: WHY}\"";
             }
             return Optional.of(
                     new BugLabel(first.id(), true, reason, first.workaround(), first.standalone(), first.documented()));

@@ -3,8 +3,10 @@ package io.schism.nightly.internal.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.etcd.internal.release.EtcdReleases;
 import io.schism.nemesis.Polling;
+import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import java.io.IOException;
@@ -233,7 +235,14 @@ class TwoNodeCampaignIT {
 
     @Test
     void cronJobTestsTheBuildOnItsVolume() throws Exception {
-        String options = " --binary runs/etcd --against none --baseline builtin:known-bugs --max-runs 2 --budget 2m";
+        // The build is no release, so only the user's own entries accept the known bugs of etcd.
+        Files.write(
+                directory.resolve("known.yaml"),
+                BugCatalog.of(Plugins.installed()).baseline().stream()
+                        .filter(bug -> bug.system().equals("etcd"))
+                        .map(bug -> "- {id: " + bug.id() + ", reason: inherited}")
+                        .toList());
+        String options = " --binary runs/etcd --against none --baseline known.yaml --max-runs 2 --budget 2m";
         applyCronJob(options + " --pod-memory 3Gi --keep 1GB");
         Path manifests = applyCronJob(options);
         try {
