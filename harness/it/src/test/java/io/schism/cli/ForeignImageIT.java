@@ -1,6 +1,7 @@
 package io.schism.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.system.Database;
@@ -8,6 +9,7 @@ import io.schism.api.system.SystemOptions;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.DockerEngine;
+import io.schism.docker.internal.DockerProvider;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.etcd.internal.NeedsEtcd;
@@ -85,6 +87,13 @@ class ForeignImageIT {
                 .contains("--pre-vote=true")
                 .doesNotContain("--logger=zap");
         assertThat(probeContainers()).isEmpty();
+    }
+
+    @Test
+    void imageThatWasBuiltHereIsNotFromARegistry() {
+        assumeTrue("overlay2".equals(client.infoCmd().exec().getDriver()), "other stores give every image a digest");
+
+        assertThat(new DockerProvider().isFromRegistry(IMAGE)).isFalse();
     }
 
     @Test

@@ -19,6 +19,16 @@ public interface ContainerImages {
     Optional<String> pullIfMissing(String image, Duration timeout);
 
     /**
+     * Returns whether the engine's image of this name came from the registry that the name refers to. An image that was
+     * built here, or given the name with {@code docker tag}, did not. By default, none is known to.
+     *
+     * @param image an image that the engine has, as {@code REPOSITORY:TAG}
+     */
+    default boolean isFromRegistry(String image) {
+        return false;
+    }
+
+    /**
      * Runs a command to completion in a temporary container without a network. Pulls the image if necessary.
      *
      * @return the command's output

@@ -1,6 +1,7 @@
 package io.schism.core.spi.protocol;
 
 import io.schism.api.environment.Environment;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.event.EventChecker;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent;
@@ -32,6 +33,7 @@ import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,9 +71,10 @@ public final class ProtocolExtension implements RunExtension {
     private Runnable onDetach = () -> {};
     private volatile BooleanSupplier behind = () -> false;
     private volatile ProtocolReport report = ProtocolReport.notChecked("the system supplies no Raft events");
-    private volatile @Nullable ApplicableBugs excusable;
+    private @Nullable ApplicableBugs excusable;
     private volatile Optional<Tappable.Bypass> passedThrough = Optional.empty();
     private Supplier<Optional<Tappable.Bypass>> tlsPassedThrough = Optional::empty;
+    private volatile List<String> images = List.of();
     private volatile int groupCount;
     private volatile boolean detached;
 
@@ -166,12 +169,30 @@ public final class ProtocolExtension implements RunExtension {
         return behind.getAsBoolean();
     }
 
-    /** Returns what a run records about the library that was recognized in a product. Thread-safe. */
+    /** Takes the {@linkplain Environment#imageIds images} of the started nodes. */
+    public synchronized void observeImages(List<String> ids) {
+        images = List.copyOf(ids);
+        excusable = null;
+    }
+
+    /**
+     * Returns what the running nodes show about the software: their images, and the library that was recognized in a
+     * product. It takes precedence over the system's description. Thread-safe.
+     */
     public Map<String, String> versions() {
-        return traffic.library()
+        Map<String, String> versions = new LinkedHashMap<>();
+        traffic.library()
                 .filter(library -> !(system instanceof RaftProtocol))
-                .map(library -> Map.of(RunInfo.RAFT_LIBRARY, library.id()))
-                .orElse(Map.of());
+                .ifPresent(library -> versions.put(RunInfo.RAFT_LIBRARY, library.id()));
+        if (!images.isEmpty()) {
+            // A tag does not identify an image.
+            versions.put("image-id", String.join(" ", images));
+        }
+        if (images.size() > 1 && KnownBugs.isRelease(description)) {
+            // The system has examined only the image of the first node.
+            versions.put(KnownBugs.BUILD, KnownBugs.CUSTOM);
+        }
+        return versions;
     }
 
     @Override
@@ -315,15 +336,16 @@ public final class ProtocolExtension implements RunExtension {
     }
 
     private ProtocolReport excuse(ProtocolReport found) {
-        if (found.findings().isEmpty()) {
-            return found;
-        }
+        return found.findings().isEmpty() ? found : excusable().excuse(found);
+    }
+
+    private synchronized ApplicableBugs excusable() {
         if (excusable == null) {
             Map<String, String> versions = new HashMap<>(description);
             versions.putAll(versions());
             excusable = ApplicableBugs.excusable(configuration.system(), versions);
         }
-        return excusable.excuse(found);
+        return excusable;
     }
 
     /**

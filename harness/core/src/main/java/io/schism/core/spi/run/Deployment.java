@@ -46,7 +46,6 @@ import io.schism.workloads.spi.client.Replica;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -147,6 +146,7 @@ final class Deployment implements AutoCloseable {
         environment.start(system);
         startTime = environment instanceof AwaitsNodes waited ? waited.awaitedStart() : Duration.ZERO;
         Node leader = timed(() -> Optional.of(awaitReady())).orElseThrow();
+        protocol().observeImages(environment.imageIds());
         boolean knewLeader = Leadership.of(system).knowsLeader();
         Lifecycle.of(system)
                 .setUp(
@@ -236,13 +236,7 @@ final class Deployment implements AutoCloseable {
 
     /** Returns what the environment and the traffic show about the software, as {@code run.json} records it. */
     Map<String, String> versions() {
-        Map<String, String> versions = new LinkedHashMap<>(protocol().versions());
-        List<String> images = environment().imageIds();
-        if (!images.isEmpty()) {
-            // A tag does not identify an image.
-            versions.put("image-id", String.join(" ", images));
-        }
-        return versions;
+        return protocol().versions();
     }
 
     MessageGate messages() {

@@ -3,6 +3,7 @@ package io.schism.core.spi.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.Environment;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.Tappable;
@@ -37,6 +38,25 @@ class ProtocolExtensionTest {
                 .hasSeconds(25);
         assertThat(ProtocolExtension.longestSilence(Duration.ofSeconds(6), Optional.of(Duration.ofSeconds(2))))
                 .hasSeconds(12);
+    }
+
+    @Test
+    void nodesWithDifferentImagesAreNoRelease() {
+        Database release = (Database) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Database.class},
+                (proxy, method, arguments) -> Map.of(KnownBugs.BUILD, KnownBugs.RELEASE));
+        ProtocolExtension protocol = new ProtocolExtension(
+                ScriptedRun.options().build(),
+                (Environment) fake(Environment.class, Tappable.class),
+                release,
+                event -> {});
+
+        protocol.observeImages(List.of("sha256:1"));
+        assertThat(protocol.versions()).isEqualTo(Map.of("image-id", "sha256:1"));
+
+        protocol.observeImages(List.of("sha256:1", "sha256:2"));
+        assertThat(protocol.versions()).containsEntry(KnownBugs.BUILD, KnownBugs.CUSTOM);
     }
 
     @Test

@@ -210,6 +210,20 @@ public final class DockerEngine {
         return contains(reference) ? Optional.empty() : ImagePull.pull(client, reference, responseTimeout);
     }
 
+    /** Returns whether an image has a digest in the repository of its name, which it gets by a pull or a push. */
+    boolean isFromRegistry(String image) {
+        return hasDigestIn(
+                image,
+                Objects.requireNonNullElse(client.inspectImageCmd(image).exec().getRepoDigests(), List.of()));
+    }
+
+    static boolean hasDigestIn(String image, List<String> digests) {
+        String repository = image.replaceFirst(":[^/]*$", "") + "@";
+        // Podman spells out the default registry.
+        return digests.stream()
+                .anyMatch(digest -> digest.startsWith(repository) || digest.startsWith("docker.io/" + repository));
+    }
+
     /** Returns whether the engine has an image. */
     boolean contains(String image) {
         try {

@@ -127,6 +127,12 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
     }
 
     @Override
+    public boolean isFromRegistry(String image) {
+        TestcontainersLibrary.require();
+        return DockerEngine.connect().isFromRegistry(image);
+    }
+
+    @Override
     public String run(String image, List<String> command) {
         TestcontainersLibrary.require();
         DockerEngine engine = DockerEngine.connect();

@@ -119,17 +119,6 @@ class ProbesTest {
         assertThat(new EtcdSystem(packaged, upgrade, true).description()).containsEntry("build", "custom");
     }
 
-    @Test
-    void onlyTheDefaultImageIsARelease() {
-        assertThat(describeImage(EtcdRelease.OFFICIAL_IMAGE)).containsEntry("build", "release");
-        assertThat(describeImage("patched/etcd:v3.5.30")).containsEntry("build", "custom");
-    }
-
-    private static Map<String, String> describeImage(String image) {
-        EtcdRelease release = new EtcdRelease("/usr/bin/env", new EtcdVersion(3, 5, "3.5.30"), Optional.of(image));
-        return new EtcdSystem(release, EtcdSettings.of(Map.of()), false).description();
-    }
-
     private EtcdSystem etcd(Map<String, String> settings, boolean versionsChange) throws IOException {
         return new EtcdSystem(EtcdRelease.of(program("3.7.5")), EtcdSettings.of(settings), versionsChange);
     }

@@ -90,9 +90,7 @@ final class KraftSystem
         if (image.isPresent()) {
             description.put("version", image.get().version());
             description.put("image", image.get().image());
-            boolean official =
-                    image.get().image().equals("apache/kafka:" + image.get().version());
-            description.put(KnownBugs.BUILD, official ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
+            description.put(KnownBugs.BUILD, image.get().official() ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
         } else {
             describeJars(description);
         }

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.compatible;
 
 import io.schism.api.environment.ContainerImages;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Documented;
 import io.schism.api.spi.system.TrialSettings;
 import io.schism.api.system.Binaries;
@@ -76,13 +77,22 @@ abstract class CompatibleProvider implements DatabaseProvider, TrialSettings, Do
         String image = options.image().orElseThrow();
         Map<String, String> description = new LinkedHashMap<>();
         description.put("software", name());
-        description.put("version", versionIn(options.containers().orElseThrow(), image));
+        ContainerImages engine = options.containers().orElseThrow();
+        String version = versionIn(engine, image);
+        description.put("version", version);
         description.put("image", image);
+        boolean official = officialImage(version).equals(Optional.of(image)) && engine.isFromRegistry(image);
+        description.put(KnownBugs.BUILD, official ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
         return new CompatibleServer(description, (node, all) -> List.of());
     }
 
     /** Returns the version of the server in an image, or an empty string if it is unknown. */
     String versionIn(ContainerImages images, String image) {
         return "";
+    }
+
+    /** Returns the name of the published image of a version; empty if there is none. */
+    Optional<String> officialImage(String version) {
+        return Optional.empty();
     }
 }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -92,6 +93,11 @@ public final class KineProvider extends CompatibleProvider implements KnownBugs 
     String versionIn(ContainerImages images, String image) {
         Matcher version = KineReleases.VERSION.matcher(images.run(image, List.of(KineReleases.PROGRAM, "--version")));
         return version.find() ? version.group(1) : "";
+    }
+
+    @Override
+    Optional<String> officialImage(String version) {
+        return Optional.of("rancher/kine:v" + version);
     }
 
     @Override

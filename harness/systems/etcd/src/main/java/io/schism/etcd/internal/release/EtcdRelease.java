@@ -22,9 +22,14 @@ import java.util.stream.Stream;
  * @param version the version that it reports
  * @param image the image that contains it; empty for a local binary
  * @param engine the engine that has the image
+ * @param official whether the image is the published one of its version
  */
 public record EtcdRelease(
-        String program, EtcdVersion version, Optional<String> image, Optional<ContainerImages> engine) {
+        String program,
+        EtcdVersion version,
+        Optional<String> image,
+        Optional<ContainerImages> engine,
+        boolean official) {
     /** The binary that is tested by default. */
     public static final String PROGRAM = "etcd";
 
@@ -38,7 +43,7 @@ public record EtcdRelease(
 
     /** Creates a release without an engine. */
     public EtcdRelease(String program, EtcdVersion version, Optional<String> image) {
-        this(program, version, image, Optional.empty());
+        this(program, version, image, Optional.empty(), false);
     }
 
     /**
@@ -75,8 +80,9 @@ public record EtcdRelease(
     /** Runs the binary in an image to read its version. */
     public static EtcdRelease ofImage(ContainerImages images, String image) {
         String output = images.run(image, List.of(PROGRAM, "--version"));
-        return new EtcdRelease(
-                PROGRAM, EtcdVersion.parse("etcd in image " + image, output), Optional.of(image), Optional.of(images));
+        EtcdVersion version = EtcdVersion.parse("etcd in image " + image, output);
+        boolean official = image.equals(OFFICIAL_PREFIX + version.imageTag()) && images.isFromRegistry(image);
+        return new EtcdRelease(PROGRAM, version, Optional.of(image), Optional.of(images), official);
     }
 
     /**
@@ -113,8 +119,7 @@ public record EtcdRelease(
      * Returns whether this is known to be the release of its version. Any image but its official one may be patched.
      */
     public boolean isUnmodified() {
-        return image.map((OFFICIAL_PREFIX + version.imageTag())::equals)
-                .orElseGet(() -> EtcdReleases.ofThisMachine().isRelease(program));
+        return image.isPresent() ? official : EtcdReleases.ofThisMachine().isRelease(program);
     }
 
     /** Returns the official image of this release, or empty if the binary may be patched. */

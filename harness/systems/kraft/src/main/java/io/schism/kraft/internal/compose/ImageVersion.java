@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
  *
  * @param version as the image has it, such as {@code 4.4.0} or {@code 8.1.2-ccs}
  * @param release the release of Apache Kafka whose messages it speaks
+ * @param official whether the image is the published one of its version
  */
-public record ImageVersion(String image, String version, String release) {
+public record ImageVersion(String image, String version, String release, boolean official) {
     /** Needs no program but a shell, which the start script of every Kafka image needs too. */
     private static final List<String> LIST_JARS = List.of(
             "sh",
@@ -38,7 +39,7 @@ public record ImageVersion(String image, String version, String release) {
     public static ImageVersion of(ContainerImages engine, String image) {
         return first(SERVER_JAR, engine.run(image, LIST_JARS))
                 .or(() -> first(TAG, image))
-                .map(match -> parse(image, match))
+                .map(match -> parse(engine, image, match))
                 .orElseThrow(() -> new UsageException("cannot tell the version of Kafka in image " + image
                         + ", which has no libs/kafka_2.13-VERSION.jar; give it a tag such as :4.4.0"));
     }
@@ -50,13 +51,15 @@ public record ImageVersion(String image, String version, String release) {
                 .min(Comparator.comparingInt(match -> match.group(4).length()));
     }
 
-    private static ImageVersion parse(String image, MatchResult match) {
+    private static ImageVersion parse(ContainerImages engine, String image, MatchResult match) {
         String suffix = match.group(4);
+        String version = match.group(1) + suffix;
         return new ImageVersion(
                 image,
-                match.group(1) + suffix,
+                version,
                 suffix.matches("(-\\d+)?-(ccs|ce)")
                         ? (Integer.parseInt(match.group(2)) - CONFLUENT_MAJOR_OFFSET) + "." + match.group(3) + ".0"
-                        : match.group(1));
+                        : match.group(1),
+                image.equals("apache/kafka:" + version) && engine.isFromRegistry(image));
     }
 }

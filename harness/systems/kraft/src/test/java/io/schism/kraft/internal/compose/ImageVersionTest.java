@@ -23,17 +23,32 @@ class ImageVersionTest {
             apache/kafka-native:4.1.0 | /*/libs/kafka_2.*.jar                                      | 4.1.0     | 4.1.0
             """)
     void prefersJarToTag(String image, String jars, String version, String release) {
-        assertThat(ImageVersion.of(new Listing(jars), image)).isEqualTo(new ImageVersion(image, version, release));
+        assertThat(ImageVersion.of(new Listing(jars, true), image))
+                .isEqualTo(new ImageVersion(image, version, release, false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"apache/kafka:4.4.0, true, true", "apache/kafka:4.4.0, false, false", "apache/kafka:4.3.0, true, false"
+    })
+    void isOfficialOnlyIfItWasPulledByTheNameOfItsVersion(String image, boolean pulled, boolean official) {
+        Listing engine = new Listing("/opt/kafka/libs/kafka_2.13-4.4.0.jar", pulled);
+
+        assertThat(ImageVersion.of(engine, image).official()).isEqualTo(official);
     }
 
     @Test
     void doesNotGuess() {
-        assertThatThrownBy(() -> ImageVersion.of(new Listing(NO_JAR), "apache/kafka-native:latest"))
+        assertThatThrownBy(() -> ImageVersion.of(new Listing(NO_JAR, true), "apache/kafka-native:latest"))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining("cannot tell the version of Kafka in image apache/kafka-native:latest");
     }
 
-    private record Listing(String output) implements ContainerImages {
+    private record Listing(String output, boolean pulled) implements ContainerImages {
+        @Override
+        public boolean isFromRegistry(String image) {
+            return pulled;
+        }
+
         @Override
         public Optional<String> pullIfMissing(String image, Duration timeout) {
             return Optional.empty();
