@@ -384,7 +384,8 @@ public final class EtcdProvider
     public Map<String, Path> harnessImageBinaries() {
         Map<String, Path> programs = new TreeMap<>();
         for (String program : List.of("etcd", "etcdctl", "etcdutl")) {
-            SearchPath.find(program).ifPresent(path -> programs.put("/usr/bin/" + program, path));
+            SearchPath.find(program)
+                    .ifPresent(path -> programs.put(EtcdReleases.ofThisMachine().pathInImage(path), path));
             Path directory = EtcdReleases.ofThisMachine().directory();
             for (String version : EtcdReleases.ofThisMachine().versions()) {
                 Path path = directory.resolve(version).resolve(program);

@@ -80,6 +80,11 @@ public final class EtcdReleases {
         }
     }
 
+    /** Returns the path of a binary from the PATH in Schism's image, at which it is a release only if it is one here. */
+    public String pathInImage(Path binary) {
+        return (isRelease(binary.toString()) ? "/usr/bin/" : "/usr/local/bin/") + binary.getFileName();
+    }
+
     /** Returns the cache directory. */
     public Path directory() {
         return directory;

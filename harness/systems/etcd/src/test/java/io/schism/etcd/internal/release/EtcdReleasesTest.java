@@ -109,6 +109,8 @@ class EtcdReleasesTest {
         assertThat(releases.isRelease(releases.program("3.5.16"))).isTrue();
         assertThat(releases.isRelease(copy.toString())).isFalse();
         assertThat(releases.isRelease(link.toString())).isFalse();
+        assertThat(releases.pathInImage(Path.of(releases.program("3.5.16")))).isEqualTo("/usr/bin/etcd");
+        assertThat(releases.pathInImage(copy)).isEqualTo("/usr/local/bin/etcd");
     }
 
     @Test
