@@ -37,6 +37,11 @@ public record EarlySummary(String reason, Results results, List<Failure> failure
                 .findFirst();
     }
 
+    /** Returns whether the campaign ended before its first run, and so has no {@code campaign.jsonl}. */
+    public boolean ranNothing() {
+        return failures.isEmpty() && runs().isEmpty() && results.completeness.reason.contains("no canary has run");
+    }
+
     /** Returns why the campaign was incomplete; empty if it was complete. */
     public Optional<String> missing() {
         return Optional.of(results.completeness)

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of {@code shard.json}.
  *
- * @param holds null in the files of earlier builds
+ * @param holds null in version 1
  */
 public record ShardFile(
         int part,
@@ -21,7 +21,9 @@ public record ShardFile(
         @Omissible @Nullable Holds holds) {
     public static final String NAME = "shard.json";
 
-    public static final StoredFormat<ShardFile> FORMAT = StoredFormat.of(ShardFile.class);
+    /** Version 2 adds {@code holds}, which no migration can supply. */
+    public static final StoredFormat<ShardFile> FORMAT =
+            StoredFormat.of(ShardFile.class).then(first -> {});
 
     /**
      * What a shard held when it wrote this file.

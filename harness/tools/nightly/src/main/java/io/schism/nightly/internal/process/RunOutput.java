@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunOutput {
     /** If the disk takes none of the output, the empty copy is renamed, which needs no space. */
-    private static final String TEE = "trap '' HUP INT PIPE TERM; tee \"$0\" || [ -s \"$0\" ] || mv \"$0\" \"$1\"";
+    private static final String TEE = "trap '' HUP INT QUIT PIPE TERM; tee \"$0\" || [ -s \"$0\" ] || mv \"$0\" \"$1\"";
 
     /** How long the pipe may stay open after the run, because a process that it has left behind can hold it. */
     private static final Duration DRAIN = Duration.ofSeconds(10);

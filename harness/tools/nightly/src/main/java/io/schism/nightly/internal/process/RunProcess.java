@@ -320,7 +320,7 @@ public final class RunProcess implements Runner {
                 .map(printed -> printed.after(took))
                 .or(() -> storedViolation(startedRun, took))
                 .orElseGet(() -> inTime
-                        ? withoutVerdict(startedRun, took)
+                        ? withoutVerdict(startedRun, took, process.isPresent())
                         : new ProcessOutcome(
                                 null,
                                 "the run did not end within " + timeout.toMinutes() + " min",
@@ -330,16 +330,22 @@ public final class RunProcess implements Runner {
                                 true));
     }
 
-    /** Tells a run that has tested nothing, which a retry can replace, from one whose result is lost. */
-    private ProcessOutcome withoutVerdict(StartedRun startedRun, Duration took) {
+    /**
+     * Tells a run that has tested nothing, which a retry can replace, from one whose result is lost.
+     *
+     * @param awaited whether this process has seen it alive
+     */
+    private ProcessOutcome withoutVerdict(StartedRun startedRun, Duration took, boolean awaited) {
         Optional<String> error = lastError(err());
         Optional<Integer> exit = exitCode();
         boolean lost;
         if (output.wasPrinted()) {
             lost = true;
-        } else if (exit.isEmpty() || exit.get() == USAGE_ERROR) {
+        } else if (exit.isEmpty() && !awaited && error.isEmpty()) {
             lost = false; // a run that was killed with its campaign is as unfinished as the campaign
-        } else if (exit.get() == HARNESS_ERROR) {
+        } else if (rejectedArguments()) {
+            lost = false;
+        } else if (exit.isEmpty() || exit.get() == HARNESS_ERROR) {
             lost = error.map(FullDisk::isNamedIn).orElse(true) || hasHistory(startedRun);
         } else {
             // That includes 1, which is also the exit code of a JVM that cannot start, and so proves no violation.

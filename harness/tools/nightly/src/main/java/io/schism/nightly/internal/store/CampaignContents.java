@@ -42,8 +42,13 @@ public final class CampaignContents {
         this.campaign = campaign;
     }
 
-    /** Writes {@code shard.json}, with what the campaign holds now. Call this after writing its records. */
+    /**
+     * Writes {@code shard.json}, with what the campaign holds now. Call this after writing its records.
+     *
+     * @throws RunStoreException if it has lost a run since the last statement
+     */
     public void state(ShardFile progress) {
+        requireStatedRuns();
         Map<String, String> digests = new TreeMap<>();
         if (!progress.resumable()) {
             RECORDS.forEach(name -> digestOf(name).ifPresent(digest -> digests.put(name, digest)));
@@ -51,6 +56,30 @@ public final class CampaignContents {
         }
         ShardFile stated = progress.with(new ShardFile.Holds(campaign.runs().size(), digests));
         campaign.write(ShardFile.NAME, Json.line(ShardFile.FORMAT.write(stated)) + "\n");
+    }
+
+    /** Keeps another run, or another statement, from covering up the loss of a run. */
+    void requireStatedRuns() {
+        Optional<ShardFile.Holds> holds;
+        try {
+            holds = shardFile().map(ShardFile::holds);
+        } catch (RunStoreException damaged) {
+            return; // whoever relies on it calls verify, and a merge replaces it
+        }
+        holds.ifPresent(stated -> requireRuns(campaign.runs().size(), stated.runs(), false, ShardFile.NAME));
+    }
+
+    /** Returns whether the campaign has had runs, even if their records are gone. */
+    boolean statesRuns() {
+        try {
+            return shardFile()
+                    .filter(shard -> shard.holds() == null
+                            ? !shard.resumable()
+                            : shard.holds().runs() > 0)
+                    .isPresent();
+        } catch (RunStoreException damaged) {
+            return true;
+        }
     }
 
     /**
@@ -61,14 +90,15 @@ public final class CampaignContents {
      */
     public void verify(List<String> records) {
         // The statement is read first, because a campaign in progress writes it last.
-        Optional<ShardFile> shard = StoredJson.readFile(path(ShardFile.NAME), ShardFile.FORMAT);
+        Optional<ShardFile> shard = shardFile();
         boolean finished = shard.filter(found -> !found.resumable()).isPresent();
         Optional<ShardFile.Holds> holds = shard.map(ShardFile::holds);
         if (holds.isEmpty()) {
-            if (finished) {
+            Optional<EarlySummary> summary = summary();
+            if (finished && summary.filter(EarlySummary::ranNothing).isEmpty()) {
                 List.of(CampaignDirectory.RUNS_FILE, TARGETS).forEach(this::requireWhole);
             }
-            summary().ifPresent(summary -> compareWith(summary, finished));
+            summary.ifPresent(stated -> compareWith(stated, finished));
             return;
         }
         requireRuns(campaign.runs().size(), holds.get().runs(), finished, ShardFile.NAME);
@@ -89,6 +119,10 @@ public final class CampaignContents {
     /** Returns the work that {@code summary.json} calls missing, which may be an empty text; empty without that file. */
     public Optional<String> missingInSummary() {
         return summary().map(summary -> summary.missing().orElse(""));
+    }
+
+    private Optional<ShardFile> shardFile() {
+        return StoredJson.readFile(path(ShardFile.NAME), ShardFile.FORMAT);
     }
 
     private Optional<EarlySummary> summary() {

@@ -3,7 +3,6 @@ package io.schism.nightly.internal.store;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
-import io.schism.nightly.internal.format.ShardFile;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.AtomicFile;
@@ -177,23 +176,11 @@ public final class CampaignDirectory {
             return DirectoryTree.entries(campaigns).stream()
                     .sorted(Comparator.reverseOrder())
                     .map(CampaignDirectory::new)
-                    .filter(campaign -> Files.isRegularFile(campaign.runsFile()) || campaign.statesRuns())
+                    .filter(campaign ->
+                            Files.isRegularFile(campaign.runsFile()) || new CampaignContents(campaign).statesRuns())
                     .toList();
         } catch (IOException e) {
             throw new RunStoreException("cannot list the campaigns in", campaigns, e);
-        }
-    }
-
-    /** Returns whether it has had runs, even if their records are gone. */
-    private boolean statesRuns() {
-        try {
-            return StoredJson.readFile(path.resolve(ShardFile.NAME), ShardFile.FORMAT)
-                    .filter(shard -> shard.holds() == null
-                            ? !shard.resumable()
-                            : shard.holds().runs() > 0)
-                    .isPresent();
-        } catch (RunStoreException damaged) {
-            return true;
         }
     }
 
@@ -333,8 +320,13 @@ public final class CampaignDirectory {
         return runs.stream().map(run -> Json.line(RUN.write(run)) + "\n").collect(Collectors.joining());
     }
 
-    /** Appends a run to {@code campaign.jsonl}. */
+    /**
+     * Appends a run to {@code campaign.jsonl}.
+     *
+     * @throws RunStoreException if that file has lost a run
+     */
     public void add(CampaignRun run) {
+        new CampaignContents(this).requireStatedRuns();
         JsonLines.add(runsFile(), RUN.write(run));
         // Otherwise a power failure could leave fewer runs than shard.json counts.
         try (RandomAccessFile file = new RandomAccessFile(runsFile().toFile(), "rw")) {

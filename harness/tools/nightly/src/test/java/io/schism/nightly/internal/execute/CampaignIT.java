@@ -740,7 +740,9 @@ class CampaignIT {
         List<String> lines = Files.readAllLines(directory().path().resolve("campaign.jsonl"));
         CampaignRun third = directory().runs().get(2);
         Files.write(directory().path().resolve("campaign.jsonl"), lines.subList(0, 2));
-        CampaignShard.read(directory().path()).orElseThrow().write(directory());
+        CampaignShard progress = CampaignShard.read(directory().path()).orElseThrow();
+        Files.delete(directory().path().resolve(CampaignShard.FILE));
+        progress.write(directory());
         Files.writeString(
                 directory().path().resolve("last-run.json"),
                 Json.line(Map.of(

@@ -1,11 +1,13 @@
 package io.schism.nightly.internal.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.cli.CommandRun;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
+import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.store.CampaignContents;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.store.RunStoreException;
@@ -13,6 +15,7 @@ import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -129,6 +132,55 @@ class DamagedCampaignPropertyTest {
     }
 
     @Test
+    void runningCampaignDoesNotCoverUpTheLossOfARun() {
+        SimulatedCampaign campaign = new SimulatedCampaign(root);
+        campaign.plannedRuns = 3;
+
+        assertThatThrownBy(() -> campaign.run(call -> {
+                    if (call.kind() == SimulatedCampaign.Kind.PLANNED && call.number() == 2) {
+                        dropLastRun(campaign.directory());
+                    }
+                    return call.kind() == SimulatedCampaign.Kind.ON_REFERENCE
+                                    || (call.kind() == SimulatedCampaign.Kind.PLANNED && call.number() > 1)
+                            ? List.of()
+                            : List.of(STALE);
+                }))
+                .hasMessageContaining("has 1 run, but shard.json counts 2");
+        assertThatThrownBy(() -> campaign.run(call -> List.of())).hasMessageContaining("shard.json counts 2");
+    }
+
+    /** The caller of shards on Kubernetes notes in its copy why one has not finished. */
+    @Test
+    void interruptionDoesNotCoverUpTheLossOfARun() throws IOException {
+        CampaignDirectory shard = CampaignDirectory.at(copy("2", false).resolve(SHARD));
+        CampaignShard interrupted =
+                CampaignShard.read(shard.path()).orElseThrow().interrupted("the pod failed");
+        interrupted.write(shard);
+        dropLastRun(shard);
+
+        assertThatThrownBy(() -> interrupted.write(shard)).hasMessageContaining("but shard.json counts");
+    }
+
+    @Test
+    void earlyCampaignWithoutTimeForARunHasLostNothing() throws IOException {
+        SimulatedCampaign campaign = new SimulatedCampaign(root);
+        campaign.budget = Duration.ZERO;
+        assertThat(campaign.run(call -> List.of()).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(campaign.directory().runsFile()).doesNotExist();
+        toFirstVersion(campaign.directory().path().resolve("shard.json"));
+
+        assertThat(EarlierCampaigns.before(CampaignDirectory.named(root, "tomorrow"))
+                        .warnings())
+                .isEmpty();
+        campaign.budget = Duration.ofHours(1);
+        assertThat(campaign.run(call -> List.of()).verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    private static void dropLastRun(CampaignDirectory campaign) {
+        campaign.replace(campaign.runs().subList(0, campaign.runs().size() - 1));
+    }
+
+    @Test
     void secondMergeCompletesAnInterruptedCopy() throws IOException {
         Path shard = copy("1", false).resolve(SHARD);
         Files.writeString(shard.resolve("runs/history.jsonl"), "the whole history");
@@ -167,10 +219,17 @@ class DamagedCampaignPropertyTest {
             }
         }
         if (early) {
-            Path file = to.resolve(SHARD).resolve("shard.json");
-            Files.writeString(file, Files.readString(file).replaceFirst(",\"holds\":.*", "}"));
+            toFirstVersion(to.resolve(SHARD).resolve("shard.json"));
         }
         return to;
+    }
+
+    private static void toFirstVersion(Path shardFile) throws IOException {
+        Files.writeString(
+                shardFile,
+                Files.readString(shardFile)
+                        .replace("\"formatVersion\":2", "\"formatVersion\":1")
+                        .replaceFirst(",\"holds\":.*", "}"));
     }
 
     /** Prefers the files that decide the verdict. */

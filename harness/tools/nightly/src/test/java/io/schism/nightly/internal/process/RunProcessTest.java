@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -125,6 +126,20 @@ class RunProcessTest {
 
         assertThat(outcome.verdict()).isNull();
         assertThat(outcome.lost()).isEqualTo(lost);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            echo schism: No space left on device >&2; exit 70 | true
+            echo schism: Docker is not running >&2; exit 70   | false
+            kill -9 $$                                        | false
+            """)
+    void successorRepeatsOnlyARunThatTestedNothingOrWasKilledToo(String script, boolean lost) {
+        List<String> schism = List.of("/bin/sh", "-c", script);
+        var unused = new RunProcess(schism, directory).run(List.of("test"), TestSpec.EMPTY);
+
+        assertThat(new RunProcess(schism, directory).adopt(Instant.EPOCH).map(ProcessOutcome::lost))
+                .isEqualTo(lost ? Optional.of(true) : Optional.empty());
     }
 
     @Test

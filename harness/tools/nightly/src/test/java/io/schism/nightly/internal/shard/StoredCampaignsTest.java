@@ -105,12 +105,11 @@ class StoredCampaignsTest {
         CampaignTarget.write(CampaignTarget.read(stored), written);
         BaselineFile.store(BaselineFile.storedIn(stored), written);
         written.write("plan.json", StoredPlan.in(stored).orElseThrow().json());
-        written.write(
-                "shard.json",
-                Json.line(
-                        ShardFile.FORMAT.write(ShardFile.FORMAT.read(Files.readString(stored.resolve("shard.json"))))));
+        String shard = Files.readString(stored.resolve("shard.json"));
 
-        for (String file : List.of("campaign.jsonl", "targets.jsonl", "baseline.jsonl", "plan.json", "shard.json")) {
+        assertThat(tree(Json.line(ShardFile.FORMAT.write(ShardFile.FORMAT.read(shard)))))
+                .isEqualTo(((ObjectNode) tree(shard)).put("formatVersion", 2L));
+        for (String file : List.of("campaign.jsonl", "targets.jsonl", "baseline.jsonl", "plan.json")) {
             assertThat(Files.readAllLines(written.path().resolve(file)).stream().map(StoredCampaignsTest::tree))
                     .as(file)
                     .isEqualTo(Files.readAllLines(stored.resolve(file)).stream()
