@@ -1,6 +1,5 @@
 package io.schism.base.spi.secret;
 
-import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,11 +12,12 @@ final class Credentials {
     /** A reference hides its secret already, and commands need it. */
     private static final String NO_REFERENCE = "(?!\\$\\{)";
 
-    /** The password before the host, where a number and a delimiter are a port instead, and that in the query. */
-    private static final List<Pattern> IN_URL = List.of(
-            Pattern.compile("://[^\\s/:\\[\"]{0,256}+:(?!\\d{1,5}[/,;?)\\]}>'\"\\\\])" + NO_REFERENCE
-                    + "((?:(?!://)\\S){1,512})@"),
-            Pattern.compile("[?&;](?i:password|passwd|pwd)=" + NO_REFERENCE + "([^\\s&;'\"\\\\]++)"));
+    /** The password before the host. A number and a delimiter are a port instead. */
+    private static final Pattern IN_LOGIN = Pattern.compile(
+            "://[^\\s/:\\[\"]{0,256}+:(?!\\d{1,5}[/,;?)\\]}>'\"\\\\])" + NO_REFERENCE + "((?:(?!://)\\S){1,512})@");
+
+    private static final Pattern IN_QUERY =
+            Pattern.compile("[?&;](?i:password|passwd|pwd)=" + NO_REFERENCE + "([^\\s&;'\"\\\\]++)");
 
     /** The header, however a library prints it. Only the end of the line is sure to end its value. */
     private static final Pattern AUTHORIZATION = Pattern.compile(
@@ -30,11 +30,9 @@ final class Credentials {
         if (!text.contains("://")) {
             return text;
         }
-        String replaced = text;
-        for (Pattern place : IN_URL) {
-            replaced = replaceGroup(place, replaced, replacement);
-        }
-        return replaced;
+        // This sees all that the nodes log, which is full of URLs, so it avoids most searches with a pattern.
+        String replaced = text.contains("@") ? replaceGroup(IN_LOGIN, text, replacement) : text;
+        return text.contains("d=") || text.contains("D=") ? replaceGroup(IN_QUERY, replaced, replacement) : replaced;
     }
 
     /** Replaces the password of each URL, and what follows {@code Authorization}, with a function of it. */
