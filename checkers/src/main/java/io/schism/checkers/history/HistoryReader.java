@@ -243,8 +243,7 @@ public final class HistoryReader {
          *
          * @throws MalformedHistoryException if it cannot be parsed; the message names the file, line and column
          */
-        @Nullable
-        Operation next() throws IOException;
+        @Nullable Operation next() throws IOException;
 
         /**
          * Describes the partially written last line that was dropped, if any. Valid once {@link #next} has returned

@@ -8,33 +8,27 @@ import org.jspecify.annotations.Nullable;
 final class MemberState {
     final MemberDisk disk = new MemberDisk();
     /** The message with the highest term, of the latest incarnation that sent any. */
-    @Nullable
-    Traced highestTerm;
+    @Nullable Traced highestTerm;
     /** The same, of all incarnations before it. */
-    @Nullable
-    Traced termBeforeRestart;
+    @Nullable Traced termBeforeRestart;
 
     /** The latest acknowledgement that did not break {@code ack-synced}. */
-    @Nullable
-    Traced lastAck;
+    @Nullable Traced lastAck;
 
     long incarnation;
 
-    @Nullable
-    Traced start;
+    @Nullable Traced start;
 
     /** The appends that the current process has received. */
     ReceivedAppends appends = new ReceivedAppends();
 
-    @Nullable
-    Traced powerLoss;
+    @Nullable Traced powerLoss;
 
     /** Whether the member has sent a message, or a leader has reported it as a voter. */
     boolean active;
 
     /** The last snapshot that was delivered to the member. */
-    @Nullable
-    Traced snapshot;
+    @Nullable Traced snapshot;
 
     /** Where the last delivered append ended that began with the first entry of the log, or 0. */
     long firstBatchEnd;
