@@ -8,7 +8,7 @@
 ARG BASE_IMAGE=eclipse-temurin:25-jdk
 FROM ${BASE_IMAGE}
 
-ARG VERSION=0.1.0
+ARG VERSION=0.2.0
 ADD harness/distribution/target/schism-${VERSION}.tar.gz /opt/
 RUN echo 'schism:x:10001:10001::/home/schism:/bin/sh' >>/etc/passwd \
     && echo 'schism:x:10001:' >>/etc/group \

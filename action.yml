@@ -6,7 +6,7 @@ inputs:
     default: nightly
   version:
     description: The release of Schism to install.
-    default: 0.1.0
+    default: 0.2.0
   releases-url:
     description: Where to download it from. Must have vVERSION/schism-VERSION.tar.gz and vVERSION/SHA256SUMS. By default, the releases of this action's repository.
     default: ""

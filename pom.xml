@@ -5,7 +5,7 @@
 
   <groupId>io.schism</groupId>
   <artifactId>schism</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>schism</name>
   <description>Split your cluster, then check its history: a black-box fault-injection harness for consistency.</description>
@@ -27,8 +27,7 @@
   </modules>
 
   <properties>
-    <!-- The jars run in the JVMs of the systems under test and of users' tests, which may be as old as 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
@@ -682,6 +681,10 @@
                   <version>3.10</version>
                   <message>Schism is built with Maven 3.10 or newer; upgrade Maven</message>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>25</version>
+                  <message>Schism needs JDK 25 or newer; install it, or point JAVA_HOME at it</message>
+                </requireJavaVersion>
               </rules>
             </configuration>
           </execution>

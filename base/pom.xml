@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.schism</groupId>
     <artifactId>schism</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>schism-base</artifactId>
   <description>Text, JSON, YAML input, deadlines, threads and processes for Schism's other modules.</description>

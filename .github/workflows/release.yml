@@ -1,4 +1,4 @@
-# Pushing a tag such as v0.1.0 creates a draft release. CONTRIBUTING.md describes the steps.
+# Pushing a tag such as v0.2.0 creates a draft release. CONTRIBUTING.md describes the steps.
 name: Release
 on:
   push:

@@ -17,7 +17,7 @@ jobs:
       - run: ./your-build-command # builds bin/etcd
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25"}
-      - uses: OWNER/schism@v0.1.0
+      - uses: OWNER/schism@v0.2.0
         with:
           system: etcd
           binary: bin/etcd

@@ -38,7 +38,7 @@ jobs:
           for commit in base head; do
             (cd "$commit" && bash -e -c "$BUILD_COMMAND")
           done
-      - uses: OWNER/schism@v0.1.0
+      - uses: OWNER/schism@v0.2.0
         with:
           command: explore
           system: ${{ env.SYSTEM }}

@@ -6,7 +6,7 @@
   <!-- No parent: a project that imports this BOM would also get the parent's versions of Netty, Jackson and JUnit. -->
   <groupId>io.schism</groupId>
   <artifactId>schism-bom</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <description>Keeps the modules of Schism at one version.</description>
   <licenses>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.schism</groupId>
     <artifactId>schism-harness</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>schism-junit</artifactId>
   <description>JUnit extension that runs consistency tests against your own system.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.schism</groupId>
     <artifactId>schism-harness</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>schism-state-machine</artifactId>
   <description>A key-value state machine and its client, for testing a Raft library.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.schism</groupId>
     <artifactId>schism-shaded-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>schism-shaded</artifactId>
   <description>Relocated copies of Jackson, SnakeYAML, ASM and Schism's other general libraries.</description>

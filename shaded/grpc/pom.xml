@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.schism</groupId>
     <artifactId>schism-shaded-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>schism-shaded-grpc</artifactId>
   <description>Relocated copies of gRPC, Netty, protobuf, jetcd's stubs and Bouncy Castle's certificates.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.schism</groupId>
     <artifactId>schism-harness</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>schism-maven</artifactId>

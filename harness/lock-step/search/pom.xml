@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.schism</groupId>
     <artifactId>schism-lock-step-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>schism-explore</artifactId>
   <description>Searches for failing schedules and compares builds: the command explore, and replay of schedules.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.schism</groupId>
     <artifactId>schism-starters</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>schism-starter</artifactId>
   <description>Tests your own system. The other starters include this one.</description>
