@@ -64,9 +64,10 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <immutables.version>2.12.3</immutables.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <!-- These override the versions that jetcd brings. Protobuf stays at 3.25, which jetcd's messages are built for. -->
+    <!-- These override the versions that jetcd brings. -->
     <grpc.version>1.86.0</grpc.version>
     <netty.version>4.2.22.Final</netty.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <jna.version>5.19.1</jna.version>
     <!-- Lock-step can rewrite only the class-file versions that ASM knows. -->
     <asm.version>9.11.1</asm.version>
@@ -80,8 +81,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.1</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- The last release for Java 17. -->
-    <hppc.version>0.10.0</hppc.version>
+    <hppc.version>0.13.0</hppc.version>
     <sat4j.version>2.3.6</sat4j.version>
     <jmustache.version>1.17</jmustache.version>
     <snakeyaml.version>2.7</snakeyaml.version>

@@ -31,6 +31,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Not managed by the parent, because SOFAJRaft and the tested releases of jetcd keep their protobuf 3. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.version}</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
