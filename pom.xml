@@ -102,8 +102,7 @@
     <jacoco.version>0.8.16</jacoco.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
-    <!-- The latest release would reformat existing code, such as every switch that is assigned. -->
-    <palantir.version>2.90.0</palantir.version>
+    <palantir.version>2.103.0</palantir.version>
   </properties>
 
   <dependencyManagement>

@@ -122,27 +122,26 @@ final class EdnParser extends EdnCharacters {
             throw beyond(InputLimit.NESTING, "the nesting");
         }
         int first = peek();
-        Object value =
-                switch (first) {
-                    case END -> throw syntaxError("unexpected end of input, expected a value");
-                    case '"' -> text();
-                    case '[' -> list(']');
-                    case '(' -> list(')');
-                    case '{' -> map("");
-                    case ']', ')', '}' -> throw syntaxError("'" + (char) first + "' has no matching opening bracket");
-                    case '\\' -> character();
-                    case '#' -> readDispatchForm();
-                    case '^' -> {
-                        position++;
-                        skip(); // metadata
-                        yield value();
-                    }
-                    case '\'', '`', '~', '@' -> {
-                        position++;
-                        yield value();
-                    }
-                    default -> atom();
-                };
+        Object value = switch (first) {
+            case END -> throw syntaxError("unexpected end of input, expected a value");
+            case '"' -> text();
+            case '[' -> list(']');
+            case '(' -> list(')');
+            case '{' -> map("");
+            case ']', ')', '}' -> throw syntaxError("'" + (char) first + "' has no matching opening bracket");
+            case '\\' -> character();
+            case '#' -> readDispatchForm();
+            case '^' -> {
+                position++;
+                skip(); // metadata
+                yield value();
+            }
+            case '\'', '`', '~', '@' -> {
+                position++;
+                yield value();
+            }
+            default -> atom();
+        };
         depth--;
         return value;
     }

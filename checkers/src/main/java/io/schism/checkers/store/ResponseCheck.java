@@ -162,13 +162,12 @@ final class ResponseCheck {
         StoreRequest request = call.request();
         boolean changed = response.changed();
         long before = call.known();
-        boolean linearizable =
-                switch (request.type()) {
-                    case PUT, APPEND, DELETE, GRANT, LIST_LEASES, COMPACT, LEADER, PROCLAIM -> true;
-                    case TXN -> !((Txn) request).serializable();
-                    case GET -> !((Get) request).serializable();
-                    case KEEP_ALIVE, REVOKE, LOCK, CAMPAIGN, UNLOCK, RESIGN, CHANGES -> false;
-                };
+        boolean linearizable = switch (request.type()) {
+            case PUT, APPEND, DELETE, GRANT, LIST_LEASES, COMPACT, LEADER, PROCLAIM -> true;
+            case TXN -> !((Txn) request).serializable();
+            case GET -> !((Get) request).serializable();
+            case KEEP_ALIVE, REVOKE, LOCK, CAMPAIGN, UNLOCK, RESIGN, CHANGES -> false;
+        };
         if (!linearizable) {
             return;
         }
@@ -199,18 +198,17 @@ final class ResponseCheck {
     /** Checks a response against the log, which must have reached {@link #lastRevisionNeeded}. */
     void check(StoreCall call, StoreResponse response) {
         StoreRequest request = call.request();
-        Runnable check =
-                switch (request.type()) {
-                    case PUT, APPEND, GET, DELETE, TXN -> () -> executed(call, response);
-                    case GRANT -> () -> overdue.check(call, (LeaseResponse) response);
-                    case REVOKE -> () -> revoked(call, (Revoke) request);
-                    case LIST_LEASES -> () -> checkLeases(call, (ListLeases) request, (LeaseList) response);
-                    case LOCK, CAMPAIGN -> () -> acquired(call, (Acquire) request, (AcquireResponse) response);
-                    case UNLOCK, RESIGN -> () -> released(call, (Release) request);
-                    case LEADER -> () -> checkLeader(call, (Leader) request, (GetResult) response);
-                    case PROCLAIM -> () -> checkProclaim(call, (Proclaim) request);
-                    case KEEP_ALIVE, COMPACT, CHANGES -> () -> {}; // See LeaseCheck, CompactionCheck and WatchCheck.
-                };
+        Runnable check = switch (request.type()) {
+            case PUT, APPEND, GET, DELETE, TXN -> () -> executed(call, response);
+            case GRANT -> () -> overdue.check(call, (LeaseResponse) response);
+            case REVOKE -> () -> revoked(call, (Revoke) request);
+            case LIST_LEASES -> () -> checkLeases(call, (ListLeases) request, (LeaseList) response);
+            case LOCK, CAMPAIGN -> () -> acquired(call, (Acquire) request, (AcquireResponse) response);
+            case UNLOCK, RESIGN -> () -> released(call, (Release) request);
+            case LEADER -> () -> checkLeader(call, (Leader) request, (GetResult) response);
+            case PROCLAIM -> () -> checkProclaim(call, (Proclaim) request);
+            case KEEP_ALIVE, COMPACT, CHANGES -> () -> {}; // See LeaseCheck, CompactionCheck and WatchCheck.
+        };
         check.run();
     }
 

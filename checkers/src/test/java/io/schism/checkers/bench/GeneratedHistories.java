@@ -52,12 +52,11 @@ public final class GeneratedHistories {
         if (transactional ? parts.group("keys") != null : anomaly != null && !anomaly.equals("stale")) {
             throw malformed(name);
         }
-        int unit =
-                switch (parts.group("unit")) {
-                    case "k" -> 1_000;
-                    case "m" -> 1_000_000;
-                    default -> 1;
-                };
+        int unit = switch (parts.group("unit")) {
+            case "k" -> 1_000;
+            case "m" -> 1_000_000;
+            default -> 1;
+        };
         Load load = new Load(
                 Integer.parseInt(parts.group("requests")) * unit,
                 (int) number(parts, "processes", "10"),
@@ -76,12 +75,11 @@ public final class GeneratedHistories {
             Clients.run(new Transactions(mode), load, seed, consumer);
             return;
         }
-        Writes writes =
-                switch (workload) {
-                    case "cas" -> Writes.REPEATED;
-                    case "register" -> Writes.REPEATED_WITHOUT_CAS;
-                    default -> Writes.UNIQUE;
-                };
+        Writes writes = switch (workload) {
+            case "cas" -> Writes.REPEATED;
+            case "register" -> Writes.REPEATED_WITHOUT_CAS;
+            default -> Writes.UNIQUE;
+        };
         Registers registers = new Registers((int) number(parts, "keys", "1"), writes);
         if (anomaly == null) {
             Clients.run(registers, load, seed, history);

@@ -155,14 +155,13 @@ class UnusualHistoriesTest {
         "UTF-16LE, txt"
     })
     void readsByteOrderMarksAndCrlf(String encoding, String format) throws IOException {
-        String text =
-                switch (format) {
-                    case "edn" ->
-                        "[{:process 0, :type :invoke, :f :read, :value nil}\r\n {:process 0, :type :ok, :f :read, :value \"é\"}]\r\n";
-                    case "json" ->
-                        "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\r\n{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":\"é\"}\r\n";
-                    default -> "0\t:invoke\t:read\tnil\r\n0\t:ok\t:read\t\"é\"\r\n";
-                };
+        String text = switch (format) {
+            case "edn" ->
+                "[{:process 0, :type :invoke, :f :read, :value nil}\r\n {:process 0, :type :ok, :f :read, :value \"é\"}]\r\n";
+            case "json" ->
+                "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\r\n{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":\"é\"}\r\n";
+            default -> "0\t:invoke\t:read\tnil\r\n0\t:ok\t:read\t\"é\"\r\n";
+        };
         byte[] bytes = ("\uFEFF" + text).getBytes(Charset.forName(encoding));
 
         assertThat(recorded("h." + format, bytes).history().operations())

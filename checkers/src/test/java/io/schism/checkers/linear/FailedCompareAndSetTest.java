@@ -170,12 +170,11 @@ class FailedCompareAndSetTest {
         for (Event event : events) {
             Step step = event.step;
             Type type = event.time == step.start ? Type.INVOKE : step.type;
-            Object value =
-                    switch (step.f) {
-                        case "read" -> type == Type.OK ? step.from : null;
-                        case "write" -> step.to;
-                        default -> List.of(step.from, step.to);
-                    };
+            Object value = switch (step.f) {
+                case "read" -> type == Type.OK ? step.from : null;
+                case "write" -> step.to;
+                default -> List.of(step.from, step.to);
+            };
             operations.add(new Operation(
                     operations.size(),
                     event.time,

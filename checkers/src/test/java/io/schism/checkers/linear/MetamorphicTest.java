@@ -64,11 +64,10 @@ class MetamorphicTest {
 
     /** Maps each value to a different one, for models that only compare values for equality. */
     private static @Nullable Object renamed(String model, @Nullable Object value) {
-        boolean opaque =
-                switch (model) {
-                    case "register", "cas-register", "set", "fifo-queue", "unordered-queue" -> true;
-                    default -> false;
-                };
+        boolean opaque = switch (model) {
+            case "register", "cas-register", "set", "fifo-queue", "unordered-queue" -> true;
+            default -> false;
+        };
         if (opaque && value instanceof Long number) {
             return "v" + (number * 31 + 5);
         }

@@ -272,15 +272,14 @@ final class SimulatedStore {
             return new GetResult(revision, count, false, List.of());
         }
         if (get.order() != null) {
-            Comparator<Entry> comparator =
-                    switch (get.order().column()) {
-                        case KEY -> Comparator.comparing(Entry::key);
-                        case VERSION -> Comparator.comparing(Entry::version);
-                        case CREATED -> Comparator.comparing(Entry::createRevision);
-                        case LEASE -> throw new IllegalArgumentException("cannot sort by lease");
-                        case MODIFIED -> Comparator.comparing(Entry::modRevision);
-                        case VALUE -> Comparator.comparing(entry -> String.valueOf(entry.value()));
-                    };
+            Comparator<Entry> comparator = switch (get.order().column()) {
+                case KEY -> Comparator.comparing(Entry::key);
+                case VERSION -> Comparator.comparing(Entry::version);
+                case CREATED -> Comparator.comparing(Entry::createRevision);
+                case LEASE -> throw new IllegalArgumentException("cannot sort by lease");
+                case MODIFIED -> Comparator.comparing(Entry::modRevision);
+                case VALUE -> Comparator.comparing(entry -> String.valueOf(entry.value()));
+            };
             all.sort(get.order().descending() ? comparator.reversed() : comparator);
         }
         boolean more = get.limit() > 0 && all.size() > get.limit();

@@ -114,12 +114,11 @@ class ElleCorpusTest {
 
         List<?> anomalies = new ArrayList<>(
                 (List<?>) Objects.requireNonNull(result.details().get("anomalies")));
-        boolean found =
-                switch (rule) {
-                    case "g1a-cases" -> anomalies.contains("G1a");
-                    case "g1b-cases" -> anomalies.contains("G1b");
-                    default -> anomalies.contains("internal") || anomalies.contains("future-read");
-                };
+        boolean found = switch (rule) {
+            case "g1a-cases" -> anomalies.contains("G1a");
+            case "g1b-cases" -> anomalies.contains("G1b");
+            default -> anomalies.contains("internal") || anomalies.contains("future-read");
+        };
         assertThat(found).as(result.toString()).isEqualTo(row.check().get("found"));
     }
 

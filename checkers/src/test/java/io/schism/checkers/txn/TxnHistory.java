@@ -19,13 +19,12 @@ final class TxnHistory {
         List<Operation> operations = new ArrayList<>();
         for (String line : lines) {
             String[] tokens = line.strip().split(" +");
-            Operation.Type type =
-                    switch (tokens[1]) {
-                        case ">" -> Operation.Type.INVOKE;
-                        case "+" -> Operation.Type.OK;
-                        case "-" -> Operation.Type.FAIL;
-                        default -> Operation.Type.INFO;
-                    };
+            Operation.Type type = switch (tokens[1]) {
+                case ">" -> Operation.Type.INVOKE;
+                case "+" -> Operation.Type.OK;
+                case "-" -> Operation.Type.FAIL;
+                default -> Operation.Type.INFO;
+            };
             List<Object> mops = new ArrayList<>();
             for (String token : Arrays.asList(tokens).subList(2, tokens.length)) {
                 mops.add(mop(token));

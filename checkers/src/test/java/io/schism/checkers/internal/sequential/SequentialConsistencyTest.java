@@ -202,12 +202,11 @@ class SequentialConsistencyTest {
                 continue;
             }
             Object current = state.get(next.key());
-            List<?> change =
-                    switch (next.f()) {
-                        case "read" -> Arrays.asList(next.value(), current);
-                        case "write" -> Arrays.asList(current, next.value());
-                        default -> (List<?>) Objects.requireNonNull(next.value());
-                    };
+            List<?> change = switch (next.f()) {
+                case "read" -> Arrays.asList(next.value(), current);
+                case "write" -> Arrays.asList(current, next.value());
+                default -> (List<?>) Objects.requireNonNull(next.value());
+            };
             Map<Object, Object> after = new HashMap<>(state);
             after.put(next.key(), change.get(1));
             List<Operation> rest = new ArrayList<>(remaining);

@@ -83,12 +83,11 @@ public final class Choices {
         assume(min <= max);
         long seed = random.nextLong();
         RandomGenerator draw = new SplittableRandom(isFocused(seed) ? focus.getAsLong() : seed);
-        int value =
-                switch (draw.nextInt(10)) {
-                    case 0 -> min;
-                    case 1 -> max;
-                    default -> (int) draw.nextLong(min, max + 1L);
-                };
+        int value = switch (draw.nextInt(10)) {
+            case 0 -> min;
+            case 1 -> max;
+            default -> (int) draw.nextLong(min, max + 1L);
+        };
         drawn.add(Integer.toString(value));
         return value;
     }

@@ -15,12 +15,11 @@ class SimulationTest {
     private static final int RUNS = 300;
 
     private static ClusterModel model(Protocol protocol, int nodes) {
-        ClusterModel model =
-                switch (protocol) {
-                    case RAFT -> ClusterModel.paper(nodes, Duration.ofMillis(150), Duration.ofMillis(300));
-                    case ETCD -> ClusterModel.etcd(nodes, Duration.ofMillis(20), Duration.ofMillis(200));
-                    case RATIS -> ClusterModel.ratis(nodes, Duration.ofMillis(75), Duration.ofMillis(300));
-                };
+        ClusterModel model = switch (protocol) {
+            case RAFT -> ClusterModel.paper(nodes, Duration.ofMillis(150), Duration.ofMillis(300));
+            case ETCD -> ClusterModel.etcd(nodes, Duration.ofMillis(20), Duration.ofMillis(200));
+            case RATIS -> ClusterModel.ratis(nodes, Duration.ofMillis(75), Duration.ofMillis(300));
+        };
         return model.withNetwork(Network.uniform(Delay.atLeast(Duration.ofMillis(1), Duration.ofMillis(10))))
                 .withDisk(Delay.atLeast(Duration.ofMillis(1), Duration.ofMillis(10)))
                 .withLoss(0.01)

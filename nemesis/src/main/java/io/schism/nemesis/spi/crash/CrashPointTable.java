@@ -62,12 +62,11 @@ public record CrashPointTable(List<Row> rows) {
     private static Cell cell(List<Attempt> attempts, int suspect) {
         Map<String, Integer> counts = new TreeMap<>();
         for (Attempt attempt : attempts) {
-            String outcome =
-                    switch (attempt.outcome()) {
-                        case MISSED -> "not reached";
-                        case RECOVERED -> "recovered";
-                        case NOT_RECOVERED -> attempt.node() + " was still down when the faults ended";
-                    };
+            String outcome = switch (attempt.outcome()) {
+                case MISSED -> "not reached";
+                case RECOVERED -> "recovered";
+                case NOT_RECOVERED -> attempt.node() + " was still down when the faults ended";
+            };
             counts.merge(
                     outcome
                             + (attempt.fault() == suspect

@@ -49,14 +49,13 @@ public final class OperationText {
             // A key-value store's response does not repeat the request's keys or comparisons, so show both.
             return plain(invocation.f(), request, succeeded, response);
         }
-        String text =
-                switch (invocation.f()) {
-                    case "txn" -> transaction(succeeded ? response : request, succeeded);
-                    case "cas" -> "cas " + change(request);
-                    case "transfer" -> "transfer " + transfer(request);
-                    case "read", "get", "r" -> invocation.f() + (succeeded ? " → " + read(response) : "");
-                    default -> plain(invocation.f(), request, succeeded, response);
-                };
+        String text = switch (invocation.f()) {
+            case "txn" -> transaction(succeeded ? response : request, succeeded);
+            case "cas" -> "cas " + change(request);
+            case "transfer" -> "transfer " + transfer(request);
+            case "read", "get", "r" -> invocation.f() + (succeeded ? " → " + read(response) : "");
+            default -> plain(invocation.f(), request, succeeded, response);
+        };
         return Texts.truncate(text, MAX_LENGTH);
     }
 

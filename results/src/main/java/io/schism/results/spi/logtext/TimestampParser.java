@@ -156,15 +156,14 @@ public final class TimestampParser {
         }
         for (int i = 0; i < shape.length(); i++) {
             char c = text.charAt(start + i);
-            boolean fits =
-                    switch (shape.charAt(i)) {
-                        case '0' -> isDigit(c);
-                        case '-' -> c == '-' || c == '/';
-                        case 'T' -> c == 'T' || c == ' ';
-                        case '.' -> c == '.' || c == ',';
-                        case '+' -> c == '+' || c == '-';
-                        default -> c == shape.charAt(i);
-                    };
+            boolean fits = switch (shape.charAt(i)) {
+                case '0' -> isDigit(c);
+                case '-' -> c == '-' || c == '/';
+                case 'T' -> c == 'T' || c == ' ';
+                case '.' -> c == '.' || c == ',';
+                case '+' -> c == '+' || c == '-';
+                default -> c == shape.charAt(i);
+            };
             if (!fits) {
                 return false;
             }

@@ -19,12 +19,11 @@ record ConsoleStyle(boolean colours) {
 
     /** Returns text in the colour of a verdict. */
     String verdict(Verdict verdict, String text) {
-        String colour =
-                switch (verdict) {
-                    case VALID -> "\u001b[1;32m";
-                    case INVALID -> "\u001b[1;31m";
-                    case UNKNOWN -> "\u001b[1;33m";
-                };
+        String colour = switch (verdict) {
+            case VALID -> "\u001b[1;32m";
+            case INVALID -> "\u001b[1;31m";
+            case UNKNOWN -> "\u001b[1;33m";
+        };
         return styled(colour, text);
     }
 

@@ -70,15 +70,14 @@ public record ScopeTable(List<Row> rows, String hint) {
     }
 
     private static String why(ScopeItem item) {
-        String cause =
-                switch (item.cause()) {
-                    case NOT_REACHED -> "not reached";
-                    case EXCUSED -> "excused";
-                    case TARGET -> "ruled out by the target";
-                    case MACHINE -> "ruled out by this machine";
-                    case BROKEN -> "failed";
-                    case WAIVED -> "waived";
-                };
+        String cause = switch (item.cause()) {
+            case NOT_REACHED -> "not reached";
+            case EXCUSED -> "excused";
+            case TARGET -> "ruled out by the target";
+            case MACHINE -> "ruled out by this machine";
+            case BROKEN -> "failed";
+            case WAIVED -> "waived";
+        };
         return item.omission()
                 .map(Omission::detail)
                 .filter(detail -> !detail.isEmpty())

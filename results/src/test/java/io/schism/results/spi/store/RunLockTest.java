@@ -23,12 +23,11 @@ class RunLockTest {
     @ParameterizedTest
     @CsvSource({"this process, ALIVE, DEAD", "container, UNKNOWN, DEAD", "machine, UNKNOWN, UNKNOWN"})
     void lockDecidesOnceThereIsOne(String where, State withoutLock, State released) throws IOException {
-        Owner owner =
-                switch (where) {
-                    case "container" -> new Owner("other", self.boot(), "other", 1, 1);
-                    case "machine" -> new Owner("other", "other", "other", 1, 1);
-                    default -> self;
-                };
+        Owner owner = switch (where) {
+            case "container" -> new Owner("other", self.boot(), "other", 1, 1);
+            case "machine" -> new Owner("other", "other", "other", 1, 1);
+            default -> self;
+        };
         Files.writeString(run.resolve(".owner"), owner.toString());
 
         assertThat(RunLock.stateOf(run)).isEqualTo(withoutLock);

@@ -34,14 +34,13 @@ enum ClientRole {
     /** Returns the role of a client. With fewer than two clients per node, the first watches and all others write. */
     static ClientRole of(int client, KnownState known, WorkloadOptions options) {
         int rank = known.clients.length < 2 * options.nodes() ? Math.min(client, 1) : client / options.nodes();
-        ClientRole role =
-                switch (known.store.mix()) {
-                    case EVERYTHING -> ofAllRequests(rank, known.store, options);
-                    case WATCH -> watcherOr(WRITER, rank);
-                    case KUBERNETES -> watcherOr(API_SERVER, rank);
-                    case LEASE -> rank == 0 ? FULL_WATCHER : rank == 2 ? LISTER : LEASE_HOLDER;
-                    case SERVICE_DISCOVERY -> watcherOr(rank % 4 == 3 ? LISTER : LEASE_HOLDER, rank);
-                };
+        ClientRole role = switch (known.store.mix()) {
+            case EVERYTHING -> ofAllRequests(rank, known.store, options);
+            case WATCH -> watcherOr(WRITER, rank);
+            case KUBERNETES -> watcherOr(API_SERVER, rank);
+            case LEASE -> rank == 0 ? FULL_WATCHER : rank == 2 ? LISTER : LEASE_HOLDER;
+            case SERVICE_DISCOVERY -> watcherOr(rank % 4 == 3 ? LISTER : LEASE_HOLDER, rank);
+        };
         boolean watches = role == FULL_WATCHER || role == PAST_WATCHER || role == FUTURE_WATCHER;
         return watches && !known.store.watches() ? READER_WRITER : role;
     }

@@ -173,12 +173,11 @@ public final class MixWorkload implements SessionWorkload {
     @Override
     public FinalPhase finalPhase(WorkloadOptions options) {
         Task list = Task.of(KubernetesRequests.LIST.f(), KubernetesRequests.LIST.json());
-        FinalPhase first =
-                switch (mix) {
-                    case KUBERNETES -> FinalPhase.of(FinalReads.onEveryNode(List.of(list), options.nodes()));
-                    case LEASE, SERVICE_DISCOVERY -> AbandonedLeases.under(mix.prefix);
-                    case EVERYTHING, WATCH -> FinalPhase.of(Generators.nothing());
-                };
+        FinalPhase first = switch (mix) {
+            case KUBERNETES -> FinalPhase.of(FinalReads.onEveryNode(List.of(list), options.nodes()));
+            case LEASE, SERVICE_DISCOVERY -> AbandonedLeases.under(mix.prefix);
+            case EVERYTHING, WATCH -> FinalPhase.of(Generators.nothing());
+        };
         return new FinalPhase() {
             private DeliveredEvents delivered = DeliveredEvents.NONE;
 

@@ -165,13 +165,12 @@ record QuietPhase(
     static StoreRequest request(KnownState after) {
         QuietPhase phase = after.quiet;
         Round round = Objects.requireNonNull(phase.round);
-        StoreRequest request =
-                switch (round.stage) {
-                    case COUNT -> new Get(ALL, round.revision, 0, null, Part.COUNT, false);
-                    case PUT -> pad(round, after);
-                    case DELETE -> new Delete(KeyRange.prefix(PREFIX), false);
-                    case COMPACT, HOLD -> new Compact(round.revision, !round.aligned);
-                };
+        StoreRequest request = switch (round.stage) {
+            case COUNT -> new Get(ALL, round.revision, 0, null, Part.COUNT, false);
+            case PUT -> pad(round, after);
+            case DELETE -> new Delete(KeyRange.prefix(PREFIX), false);
+            case COMPACT, HOLD -> new Compact(round.revision, !round.aligned);
+        };
         if (request instanceof Compact compact) {
             after.compacted = Math.max(after.compacted, compact.at());
         }

@@ -244,32 +244,31 @@ final class StoreGenerator implements Generator {
         RandomGenerator random = context.random();
         int node = client % nodes;
         WatchRequests watches = new WatchRequests(after, random, options, sizes);
-        StoreRequest request =
-                switch (role(client)) {
-                    case FULL_WATCHER -> watches.all(node);
-                    case FILTERED_WATCHER -> watches.filtered(client);
-                    case FUTURE_WATCHER -> watches.future(node);
-                    case PAST_WATCHER ->
-                        after.quiet.allowsCompaction(context.time(), options)
-                                        && after.swarm.has(Swarm.Trait.COMPACTIONS)
-                                        && random.nextInt(6) == 0
-                                ? compact(after, random)
-                                : watches.past();
-                    case SLOW_WATCHER -> watches.slow(client, context.time());
-                    case AUDITOR -> audit(after, client, context.time(), random);
-                    case LEASE_CHURNER -> LeaseRequests.next(after, client, context.time(), random);
-                    case LEASE_KEEPER -> keepLeases(after, client);
-                    case LEASE_HOLDER -> known.sharedLeases.request(after, node, context.time(), random);
-                    case LISTER -> SharedLeases.list(known.store.mix(), random);
-                    case LOCKER -> LockRequests.next(after, client, context.time(), random, options);
-                    case READER -> probeRead(after, node);
-                    case READER_WRITER -> steered(after, client, context, random);
-                    case WRITER -> new RandomRequests(after, random, options, sizes).plainWrite();
-                    case API_SERVER ->
-                        options.extras().contains(Feature.COMPACTION) && random.nextInt(200) == 0
-                                ? compact(after, random)
-                                : KubernetesRequests.next(after, client, context.time(), random);
-                };
+        StoreRequest request = switch (role(client)) {
+            case FULL_WATCHER -> watches.all(node);
+            case FILTERED_WATCHER -> watches.filtered(client);
+            case FUTURE_WATCHER -> watches.future(node);
+            case PAST_WATCHER ->
+                after.quiet.allowsCompaction(context.time(), options)
+                                && after.swarm.has(Swarm.Trait.COMPACTIONS)
+                                && random.nextInt(6) == 0
+                        ? compact(after, random)
+                        : watches.past();
+            case SLOW_WATCHER -> watches.slow(client, context.time());
+            case AUDITOR -> audit(after, client, context.time(), random);
+            case LEASE_CHURNER -> LeaseRequests.next(after, client, context.time(), random);
+            case LEASE_KEEPER -> keepLeases(after, client);
+            case LEASE_HOLDER -> known.sharedLeases.request(after, node, context.time(), random);
+            case LISTER -> SharedLeases.list(known.store.mix(), random);
+            case LOCKER -> LockRequests.next(after, client, context.time(), random, options);
+            case READER -> probeRead(after, node);
+            case READER_WRITER -> steered(after, client, context, random);
+            case WRITER -> new RandomRequests(after, random, options, sizes).plainWrite();
+            case API_SERVER ->
+                options.extras().contains(Feature.COMPACTION) && random.nextInt(200) == 0
+                        ? compact(after, random)
+                        : KubernetesRequests.next(after, client, context.time(), random);
+        };
         after.clients[client] = after.clients[client].withRequest(request, context.time());
         return new Emit(
                 context.invocation(after.clients[client].thread(), Task.of(request.f(), request.json())),

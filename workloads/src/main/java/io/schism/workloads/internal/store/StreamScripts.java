@@ -35,13 +35,12 @@ final class StreamScripts {
     private static List<StreamStep> part(RandomGenerator random, boolean progress) {
         List<StreamStep> steps = new ArrayList<>();
         for (StreamStep step : StreamStep.values()) {
-            int most =
-                    switch (step) {
-                        case WATCH, READ -> 0;
-                        case PROGRESS -> progress ? 2 : 0;
-                        case IDLE, FILL -> 2;
-                        case DUPLICATE, WAIT, EMPTY_RANGE, TAKEN_ID, CANCEL -> 1;
-                    };
+            int most = switch (step) {
+                case WATCH, READ -> 0;
+                case PROGRESS -> progress ? 2 : 0;
+                case IDLE, FILL -> 2;
+                case DUPLICATE, WAIT, EMPTY_RANGE, TAKEN_ID, CANCEL -> 1;
+            };
             for (int i = random.nextInt(most + 1); i > 0; i--) {
                 steps.add(random.nextInt(steps.size() + 1), step);
             }

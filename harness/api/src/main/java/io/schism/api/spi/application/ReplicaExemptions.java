@@ -106,11 +106,10 @@ final class ReplicaExemptions {
 
     /** A late failure is not excused. Neither does it prove a bug, because the node has not recovered. */
     private void countDisturbed(NodeReported reported, ReplicaEvent.ContractBroken broken, DisturbedAt disturbance) {
-        ExemptionRule rule =
-                switch (disturbance.cause()) {
-                    case OVERLAPPING_INSTALL -> OVERLAPPING_INSTALL;
-                    case OUT_OF_ORDER_DELIVERY -> OUT_OF_ORDER_DELIVERY;
-                };
+        ExemptionRule rule = switch (disturbance.cause()) {
+            case OVERLAPPING_INSTALL -> OVERLAPPING_INSTALL;
+            case OUT_OF_ORDER_DELIVERY -> OUT_OF_ORDER_DELIVERY;
+        };
         if (reported.time() - disturbance.time() <= AFTER_DISTURBANCE.toNanos()) {
             violations
                     .guarantee(CONTRACT)

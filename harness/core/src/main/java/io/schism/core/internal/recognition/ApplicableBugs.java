@@ -182,19 +182,18 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
         Function<NodeEvent.Kind, Stream<Long>> events = kind -> violation.run().events().stream()
                 .filter(event -> event.kind() == kind && nodes.contains(event.node()))
                 .map(NodeEvent::time);
-        Stream<Long> times =
-                switch (logged.event()) {
-                    case SNAPSHOT_INSTALLED -> events.apply(NodeEvent.Kind.SNAPSHOT_INSTALLED);
-                    case REVOCATION_SKIPPED -> events.apply(NodeEvent.Kind.REVOCATION_SKIPPED);
-                    case DELETE_REFUSED -> events.apply(NodeEvent.Kind.DELETE_REFUSED);
-                    case FIRST_ELECTED ->
-                        violation.run().roles().stream()
-                                .filter(change -> change.role() == RoleChange.Role.LEADER)
-                                .min(Comparator.comparingLong(RoleChange::term))
-                                .filter(first -> nodes.contains(first.node()))
-                                .map(RoleChange::time)
-                                .stream();
-                };
+        Stream<Long> times = switch (logged.event()) {
+            case SNAPSHOT_INSTALLED -> events.apply(NodeEvent.Kind.SNAPSHOT_INSTALLED);
+            case REVOCATION_SKIPPED -> events.apply(NodeEvent.Kind.REVOCATION_SKIPPED);
+            case DELETE_REFUSED -> events.apply(NodeEvent.Kind.DELETE_REFUSED);
+            case FIRST_ELECTED ->
+                violation.run().roles().stream()
+                        .filter(change -> change.role() == RoleChange.Role.LEADER)
+                        .min(Comparator.comparingLong(RoleChange::term))
+                        .filter(first -> nodes.contains(first.node()))
+                        .map(RoleChange::time)
+                        .stream();
+        };
         return times.anyMatch(time -> violation.isNear(time, logged.within().toNanos()));
     }
 

@@ -287,12 +287,11 @@ final class ConfigurationReader {
                 .forEach(references::add);
         references.forEach(reference -> reference.rejectDatastore(system));
         for (Section.Reference reference : references) {
-            boolean harmless =
-                    switch (reference.overrides()) {
-                        case NOTHING -> setsAll;
-                        case VARIABLES -> setsAll(member, spelling, Entry::flag);
-                        case EVERYTHING -> false;
-                    };
+            boolean harmless = switch (reference.overrides()) {
+                case NOTHING -> setsAll;
+                case VARIABLES -> setsAll(member, spelling, Entry::flag);
+                case EVERYTHING -> false;
+            };
             if (!harmless) {
                 throw incomplete("refers to " + reference.target());
             }

@@ -433,12 +433,11 @@ public final class Engine implements AutoCloseable {
     }
 
     private void count(Operation.Type type) {
-        AtomicLong counter =
-                switch (type) {
-                    case OK -> ok;
-                    case FAIL -> fail;
-                    case INFO, INVOKE -> info;
-                };
+        AtomicLong counter = switch (type) {
+            case OK -> ok;
+            case FAIL -> fail;
+            case INFO, INVOKE -> info;
+        };
         counter.lazySet(counter.getPlain() + 1);
     }
 

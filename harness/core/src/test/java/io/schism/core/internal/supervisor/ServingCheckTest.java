@@ -93,12 +93,11 @@ class ServingCheckTest {
         for (int call = 0; call < 300; call++) {
             int process = call % NODES.size();
             String outcome = byNode.get(process);
-            Type type =
-                    switch (outcome) {
-                        case "ok" -> Type.OK;
-                        case "timeout" -> Type.INFO;
-                        default -> Type.FAIL;
-                    };
+            Type type = switch (outcome) {
+                case "ok" -> Type.OK;
+                case "timeout" -> Type.INFO;
+                default -> Type.FAIL;
+            };
             outages.accept(new Operation(index++, now(), process, Type.INVOKE, "write", null, 1L, null));
             outages.accept(
                     new Operation(index++, now(), process, type, "write", null, 1L, type == Type.OK ? null : outcome));

@@ -150,18 +150,15 @@ class DockerCleanupTest {
     }
 
     private static String owner(String kind) {
-        Object owner =
-                switch (kind) {
-                    case "dead" ->
-                        new Owner(SELF.machine(), SELF.boot(), SELF.namespace(), SELF.pid(), SELF.started() + 1);
-                    case "alive" ->
-                        Owner.of(ProcessHandle.current().parent().orElseThrow().pid())
-                                .orElseThrow();
-                    case "this process" -> SELF;
-                    case "other machine" -> new Owner("other", "other", SELF.namespace(), 1, 1);
-                    case "other namespace" -> new Owner(SELF.machine(), SELF.boot(), "other", 1, 1);
-                    default -> "0b9d5c0e-3f0a-4a55-8a39-6f2f3f1f7d10";
-                };
+        Object owner = switch (kind) {
+            case "dead" -> new Owner(SELF.machine(), SELF.boot(), SELF.namespace(), SELF.pid(), SELF.started() + 1);
+            case "alive" ->
+                Owner.of(ProcessHandle.current().parent().orElseThrow().pid()).orElseThrow();
+            case "this process" -> SELF;
+            case "other machine" -> new Owner("other", "other", SELF.namespace(), 1, 1);
+            case "other namespace" -> new Owner(SELF.machine(), SELF.boot(), "other", 1, 1);
+            default -> "0b9d5c0e-3f0a-4a55-8a39-6f2f3f1f7d10";
+        };
         return owner.toString();
     }
 

@@ -84,11 +84,10 @@ enum EtcdDeployment implements DeploymentProfile {
 
     @Override
     public String configuration(Timeouts timeouts) {
-        String template =
-                switch (this) {
-                    case FLAGS -> "--heartbeat-interval=%s --election-timeout=%s --pre-vote=true";
-                    case ENV -> "ETCD_HEARTBEAT_INTERVAL=%s\nETCD_ELECTION_TIMEOUT=%s\nETCD_PRE_VOTE=true";
-                    case KUBEADM -> """
+        String template = switch (this) {
+            case FLAGS -> "--heartbeat-interval=%s --election-timeout=%s --pre-vote=true";
+            case ENV -> "ETCD_HEARTBEAT_INTERVAL=%s\nETCD_ELECTION_TIMEOUT=%s\nETCD_PRE_VOTE=true";
+            case KUBEADM -> """
                 etcd:
                   local:
                     extraArgs:
@@ -96,17 +95,17 @@ enum EtcdDeployment implements DeploymentProfile {
                         value: "%s"
                       - name: election-timeout
                         value: "%s\"""";
-                    case K3S, RKE2 -> "etcd-arg:\n  - heartbeat-interval=%s\n  - election-timeout=%s";
-                    case TALOS -> """
+            case K3S, RKE2 -> "etcd-arg:\n  - heartbeat-interval=%s\n  - election-timeout=%s";
+            case TALOS -> """
                 cluster:
                   etcd:
                     extraArgs:
                       heartbeat-interval: "%s"
                       election-timeout: "%s\"""";
-                    case OPENSHIFT ->
-                        "oc patch etcd/cluster --type=merge -p '{\"spec\": {\"controlPlaneHardwareSpeed\": \""
-                                + (timeouts.equals(SLOWER) ? "Slower" : "Standard") + "\"}}'";
-                };
+            case OPENSHIFT ->
+                "oc patch etcd/cluster --type=merge -p '{\"spec\": {\"controlPlaneHardwareSpeed\": \""
+                        + (timeouts.equals(SLOWER) ? "Slower" : "Standard") + "\"}}'";
+        };
         return template.formatted(
                 timeouts.heartbeat().toMillis(), timeouts.election().toMillis());
     }

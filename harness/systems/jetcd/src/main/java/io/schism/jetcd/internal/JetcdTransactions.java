@@ -152,22 +152,19 @@ final class JetcdTransactions implements Transactions {
     }
 
     private static Cmp comparison(Comparison comparison) {
-        CmpTarget<?> target =
-                switch (comparison.column()) {
-                    case VALUE -> CmpTarget.value(bytes((String) comparison.operand()));
-                    case VERSION -> CmpTarget.version((Long) comparison.operand());
-                    case CREATED -> CmpTarget.createRevision((Long) comparison.operand());
-                    case MODIFIED -> CmpTarget.modRevision((Long) comparison.operand());
-                    case KEY, LEASE ->
-                        throw new IllegalArgumentException("jetcd cannot compare the " + comparison.column());
-                };
-        Cmp.Op sign =
-                switch (comparison.sign()) {
-                    case EQUAL -> Cmp.Op.EQUAL;
-                    case NOT_EQUAL -> Cmp.Op.NOT_EQUAL;
-                    case GREATER -> Cmp.Op.GREATER;
-                    case LESS -> Cmp.Op.LESS;
-                };
+        CmpTarget<?> target = switch (comparison.column()) {
+            case VALUE -> CmpTarget.value(bytes((String) comparison.operand()));
+            case VERSION -> CmpTarget.version((Long) comparison.operand());
+            case CREATED -> CmpTarget.createRevision((Long) comparison.operand());
+            case MODIFIED -> CmpTarget.modRevision((Long) comparison.operand());
+            case KEY, LEASE -> throw new IllegalArgumentException("jetcd cannot compare the " + comparison.column());
+        };
+        Cmp.Op sign = switch (comparison.sign()) {
+            case EQUAL -> Cmp.Op.EQUAL;
+            case NOT_EQUAL -> Cmp.Op.NOT_EQUAL;
+            case GREATER -> Cmp.Op.GREATER;
+            case LESS -> Cmp.Op.LESS;
+        };
         return new Cmp(bytes(comparison.key()), sign, target);
     }
 

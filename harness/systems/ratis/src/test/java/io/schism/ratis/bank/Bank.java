@@ -97,13 +97,12 @@ public class Bank extends BaseStateMachine {
                 entry.getStateMachineLogEntry().getLogData().toStringUtf8().split(" ");
         boolean leads = transaction.getServerRole() == RaftPeerRole.LEADER;
         Map<String, Long> before = Map.copyOf(balances);
-        Object response =
-                switch (words[0]) {
-                    case "open" -> balances.putIfAbsent(words[1], 0L) == null;
-                    case "close" -> balances.remove(words[1], 0L);
-                    case "move" -> move(words[1], words[2], Long.parseLong(words[3]), leads);
-                    default -> "unknown command";
-                };
+        Object response = switch (words[0]) {
+            case "open" -> balances.putIfAbsent(words[1], 0L) == null;
+            case "close" -> balances.remove(words[1], 0L);
+            case "move" -> move(words[1], words[2], Long.parseLong(words[3]), leads);
+            default -> "unknown command";
+        };
         readView = bug == Bug.STALE_READ_VIEW && followsLeader() ? before : Map.copyOf(balances);
         if (bug != Bug.STALE_SNAPSHOT_INDEX || !words[0].equals("move")) {
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());

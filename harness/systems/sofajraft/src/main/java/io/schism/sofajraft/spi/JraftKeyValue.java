@@ -30,14 +30,12 @@ public final class JraftKeyValue extends BuiltInMachine {
     static Application<?> configured(UnaryOperator<String> settings) {
         String timeout = settings.apply(ELECTION_MS);
         int timeoutMs = JraftOptions.of(Map.of("electionTimeoutMs", timeout)).getElectionTimeoutMs();
-        ReadOnlyOption reads =
-                switch (settings.apply(READ)) {
-                    case "index", "copy" -> ReadOnlyOption.ReadOnlySafe;
-                    case "lease" -> ReadOnlyOption.ReadOnlyLeaseBased;
-                    default ->
-                        throw new UsageException(
-                                "read (" + settings.apply(READ) + ") is invalid; use index, lease or copy");
-                };
+        ReadOnlyOption reads = switch (settings.apply(READ)) {
+            case "index", "copy" -> ReadOnlyOption.ReadOnlySafe;
+            case "lease" -> ReadOnlyOption.ReadOnlyLeaseBased;
+            default ->
+                throw new UsageException("read (" + settings.apply(READ) + ") is invalid; use index, lease or copy");
+        };
         return application(directory -> new JraftKeyValue())
                 .set("electionTimeoutMs", timeout)
                 .set("maxElectionDelayMs", Integer.toString(timeoutMs / 3))

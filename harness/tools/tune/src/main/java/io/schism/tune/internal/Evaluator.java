@@ -263,12 +263,11 @@ public final class Evaluator {
 
     private static Requirement history(
             String name, String guarantee, Measurement.Consistency run, Optional<String> aborted) {
-        String finding =
-                switch (run.verdict()) {
-                    case VALID -> "";
-                    case INVALID -> "The run is invalid: " + run.reason() + ".";
-                    case UNKNOWN -> "The run could not be checked: " + run.reason() + ".";
-                };
+        String finding = switch (run.verdict()) {
+            case VALID -> "";
+            case INVALID -> "The run is invalid: " + run.reason() + ".";
+            case UNKNOWN -> "The run could not be checked: " + run.reason() + ".";
+        };
         Requirement row = new Requirement(
                 name,
                 guarantee,

@@ -39,14 +39,13 @@ public record Requirement(
             String source) {
         Verdict verdict = limit.map(interval::atMost).orElse(Verdict.VALID);
         String most = limit.map(Timeouts::format).orElse("");
-        String finding =
-                switch (verdict) {
-                    case VALID -> "";
-                    case INVALID ->
-                        subject + " is " + (interval.high().isPresent() ? format(value) : interval) + "; the limit is "
-                                + most + ".";
-                    case UNKNOWN -> subject + " is " + interval + ", so it may exceed the limit of " + most + ".";
-                };
+        String finding = switch (verdict) {
+            case VALID -> "";
+            case INVALID ->
+                subject + " is " + (interval.high().isPresent() ? format(value) : interval) + "; the limit is " + most
+                        + ".";
+            case UNKNOWN -> subject + " is " + interval + ", so it may exceed the limit of " + most + ".";
+        };
         return new Requirement(name, most, format(value), interval.toString(), source, verdict, finding);
     }
 

@@ -128,12 +128,11 @@ final class Volume {
     Loss losePower(PowerCut cut) throws IOException {
         volumeLock.writeLock().lock();
         try {
-            List<String> undone =
-                    switch (cut.kind()) {
-                        case UNDO -> journal.rollBack(cut.share());
-                        case REWIND -> journal.rewind(cut.share());
-                        case PAGES, TEAR, ZEROS, SCATTER -> journal.rewind(0);
-                    };
+            List<String> undone = switch (cut.kind()) {
+                case UNDO -> journal.rollBack(cut.share());
+                case REWIND -> journal.rewind(cut.share());
+                case PAGES, TEAR, ZEROS, SCATTER -> journal.rewind(0);
+            };
             for (Path file : regularFiles()) {
                 keepUnsynced(file, cut);
             }

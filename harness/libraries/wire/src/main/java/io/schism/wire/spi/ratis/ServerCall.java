@@ -115,23 +115,22 @@ public final class ServerCall {
     public void response(ByteBuffer bytes) throws IOException {
         ProtoFields reply = new ProtoFields(bytes);
         ProtoFields header = reply.message(HEADER);
-        RaftMessage response =
-                switch (template.type()) {
-                    case VOTE ->
-                        newResponse(
-                                        request.type() == MessageType.VOTE
-                                                ? MessageType.VOTE_RESPONSE
-                                                : MessageType.PRE_VOTE_RESPONSE,
-                                        reply.number(TERM))
-                                .withRejected(!header.flag(SUCCEEDED));
-                    case APPEND -> appended(reply, header.number(CALL_ID));
-                    case SNAPSHOT -> installed(reply);
-                    default ->
-                        newResponse(MessageType.READ_INDEX_RESPONSE, 0)
-                                .at(0, RatisDecoder.index(reply.number(READ_INDEX)))
-                                .withRequest(request.request())
-                                .withRejected(!header.flag(SUCCEEDED));
-                };
+        RaftMessage response = switch (template.type()) {
+            case VOTE ->
+                newResponse(
+                                request.type() == MessageType.VOTE
+                                        ? MessageType.VOTE_RESPONSE
+                                        : MessageType.PRE_VOTE_RESPONSE,
+                                reply.number(TERM))
+                        .withRejected(!header.flag(SUCCEEDED));
+            case APPEND -> appended(reply, header.number(CALL_ID));
+            case SNAPSHOT -> installed(reply);
+            default ->
+                newResponse(MessageType.READ_INDEX_RESPONSE, 0)
+                        .at(0, RatisDecoder.index(reply.number(READ_INDEX)))
+                        .withRequest(request.request())
+                        .withRejected(!header.flag(SUCCEEDED));
+        };
         sink.message(group, response);
     }
 

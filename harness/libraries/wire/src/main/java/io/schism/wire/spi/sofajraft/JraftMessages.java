@@ -84,25 +84,23 @@ public final class JraftMessages {
             return readIndex(fields, from, to);
         }
         long term = fields.number(TERM);
-        RaftMessage message =
-                switch (name) {
-                    case "RequestVoteRequest" -> {
-                        boolean preVote = fields.flag(7);
-                        yield RaftMessage.of(preVote ? MessageType.PRE_VOTE : MessageType.VOTE, from, to, term)
-                                .at(fields.number(LOG_TERM), fields.number(LOG_INDEX));
-                    }
-                    // A follower compares logs even for a heartbeat, which is therefore an append without entries.
-                    case "AppendEntriesRequest" ->
-                        RaftMessage.of(MessageType.APPEND, from, to, term)
-                                .at(fields.number(LOG_TERM), fields.number(LOG_INDEX))
-                                .withEntries(entries(fields, members))
-                                .withCommit(fields.number(8));
-                    default -> {
-                        ProtoFields meta = fields.message(5);
-                        yield RaftMessage.of(MessageType.SNAPSHOT, from, to, term)
-                                .at(meta.number(2), meta.number(1));
-                    }
-                };
+        RaftMessage message = switch (name) {
+            case "RequestVoteRequest" -> {
+                boolean preVote = fields.flag(7);
+                yield RaftMessage.of(preVote ? MessageType.PRE_VOTE : MessageType.VOTE, from, to, term)
+                        .at(fields.number(LOG_TERM), fields.number(LOG_INDEX));
+            }
+            // A follower compares logs even for a heartbeat, which is therefore an append without entries.
+            case "AppendEntriesRequest" ->
+                RaftMessage.of(MessageType.APPEND, from, to, term)
+                        .at(fields.number(LOG_TERM), fields.number(LOG_INDEX))
+                        .withEntries(entries(fields, members))
+                        .withCommit(fields.number(8));
+            default -> {
+                ProtoFields meta = fields.message(5);
+                yield RaftMessage.of(MessageType.SNAPSHOT, from, to, term).at(meta.number(2), meta.number(1));
+            }
+        };
         return Optional.of(new Request(
                 fields.text(GROUP_ID),
                 Optional.of(peerId(fields.bytes(SERVER_ID))),
@@ -161,18 +159,16 @@ public final class JraftMessages {
         }
         boolean rejected = !fields.flag(2);
         long term = rejected ? Math.max(request.term(), fields.number(1)) : request.term();
-        RaftMessage response =
-                switch (request.type()) {
-                    case PRE_VOTE -> reply(request, MessageType.PRE_VOTE_RESPONSE, fields.number(1));
-                    case VOTE -> reply(request, MessageType.VOTE_RESPONSE, term);
-                    case APPEND -> rejected ? rejection(request, fields, term) : acknowledgement(request);
-                    case SNAPSHOT ->
-                        reply(request, MessageType.SNAPSHOT_RESPONSE, term).at(0, request.index());
-                    default ->
-                        reply(request, MessageType.READ_INDEX_RESPONSE, 0)
-                                .at(0, fields.number(1))
-                                .withRequest(request.request());
-                };
+        RaftMessage response = switch (request.type()) {
+            case PRE_VOTE -> reply(request, MessageType.PRE_VOTE_RESPONSE, fields.number(1));
+            case VOTE -> reply(request, MessageType.VOTE_RESPONSE, term);
+            case APPEND -> rejected ? rejection(request, fields, term) : acknowledgement(request);
+            case SNAPSHOT -> reply(request, MessageType.SNAPSHOT_RESPONSE, term).at(0, request.index());
+            default ->
+                reply(request, MessageType.READ_INDEX_RESPONSE, 0)
+                        .at(0, fields.number(1))
+                        .withRequest(request.request());
+        };
         return Optional.of(response.withRejected(rejected));
     }
 

@@ -86,15 +86,14 @@ final class GrpcSchema {
     }
 
     private static ApiSchema.Field describe(FieldDescriptor field, Map<String, List<ApiSchema.Field>> messages) {
-        ApiSchema.Type type =
-                switch (field.getJavaType()) {
-                    case BOOLEAN -> ApiSchema.Type.BOOLEAN;
-                    case INT, LONG, FLOAT, DOUBLE -> ApiSchema.Type.NUMBER;
-                    case STRING -> ApiSchema.Type.TEXT;
-                    case BYTE_STRING -> ApiSchema.Type.BYTES;
-                    case ENUM -> ApiSchema.Type.ENUM;
-                    case MESSAGE -> ApiSchema.Type.MESSAGE;
-                };
+        ApiSchema.Type type = switch (field.getJavaType()) {
+            case BOOLEAN -> ApiSchema.Type.BOOLEAN;
+            case INT, LONG, FLOAT, DOUBLE -> ApiSchema.Type.NUMBER;
+            case STRING -> ApiSchema.Type.TEXT;
+            case BYTE_STRING -> ApiSchema.Type.BYTES;
+            case ENUM -> ApiSchema.Type.ENUM;
+            case MESSAGE -> ApiSchema.Type.MESSAGE;
+        };
         return new ApiSchema.Field(
                 field.getName(),
                 type,

@@ -89,23 +89,22 @@ final class MessageText {
 
     private Object parse(FieldDescriptor field, JsonNode value, JsonNode owner) {
         String text = value.asText();
-        Object parsed =
-                switch (field.getJavaType()) {
-                    case BOOLEAN -> value.isBoolean() ? value.asBoolean() : null;
-                    case INT -> value.isInt() ? value.asInt() : null;
-                    case FLOAT -> value.isNumber() ? value.floatValue() : null;
-                    case DOUBLE -> value.isNumber() ? value.doubleValue() : null;
-                    case LONG -> number(value).orElse(null);
-                    case STRING -> value.isTextual() ? text(field, text, owner) : null;
-                    case BYTE_STRING ->
-                        value.isTextual()
-                                ? ByteString.copyFrom(
-                                        ALIAS_IN_KEY.matcher(text).replaceAll(id -> Long.toHexString(idOf(id.group()))),
-                                        StandardCharsets.ISO_8859_1)
-                                : null;
-                    case ENUM -> field.getEnumType().findValueByName(text);
-                    case MESSAGE -> value.isObject() ? parse(field.getMessageType(), value) : null;
-                };
+        Object parsed = switch (field.getJavaType()) {
+            case BOOLEAN -> value.isBoolean() ? value.asBoolean() : null;
+            case INT -> value.isInt() ? value.asInt() : null;
+            case FLOAT -> value.isNumber() ? value.floatValue() : null;
+            case DOUBLE -> value.isNumber() ? value.doubleValue() : null;
+            case LONG -> number(value).orElse(null);
+            case STRING -> value.isTextual() ? text(field, text, owner) : null;
+            case BYTE_STRING ->
+                value.isTextual()
+                        ? ByteString.copyFrom(
+                                ALIAS_IN_KEY.matcher(text).replaceAll(id -> Long.toHexString(idOf(id.group()))),
+                                StandardCharsets.ISO_8859_1)
+                        : null;
+            case ENUM -> field.getEnumType().findValueByName(text);
+            case MESSAGE -> value.isObject() ? parse(field.getMessageType(), value) : null;
+        };
         if (parsed == null) {
             throw unfit(field);
         }

@@ -192,12 +192,11 @@ final class SearchScope {
                     Cause.TARGET,
                     missingDisks.get().omission().orElseThrow().detail());
         }
-        long cases =
-                switch (extra) {
-                    case OUTAGES -> totals.steps(StepKind.STOP, StepKind.CUT, StepKind.BREAK, StepKind.DROP);
-                    case CRASH_POINTS -> totals.fileFaults();
-                    case PREEMPTION -> totals.parked();
-                };
+        long cases = switch (extra) {
+            case OUTAGES -> totals.steps(StepKind.STOP, StepKind.CUT, StepKind.BREAK, StepKind.DROP);
+            case CRASH_POINTS -> totals.fileFaults();
+            case PREEMPTION -> totals.parked();
+        };
         return ScopeItem.checked(Kind.FAULT, extra.id(), cases).because(Cause.NOT_REACHED, MORE_TIME);
     }
 }

@@ -91,13 +91,12 @@ final class RandomOutages {
             return plain.with(policy.anyOf(APPLICATION_POWER_CUTS));
         }
         PowerCut.Kind kind = policy.anyOf(List.of(PowerCut.Kind.values()));
-        int amount =
-                switch (kind) {
-                    case UNDO, REWIND -> policy.chance(0.5) ? 100 : policy.random.nextInt(100);
-                    case PAGES -> policy.random.nextInt(1, 3);
-                    case TEAR, ZEROS -> policy.chance(0.3) ? 0 : policy.random.nextInt(101);
-                    case SCATTER -> policy.random.nextInt(1_000);
-                };
+        int amount = switch (kind) {
+            case UNDO, REWIND -> policy.chance(0.5) ? 100 : policy.random.nextInt(100);
+            case PAGES -> policy.random.nextInt(1, 3);
+            case TEAR, ZEROS -> policy.chance(0.3) ? 0 : policy.random.nextInt(101);
+            case SCATTER -> policy.random.nextInt(1_000);
+        };
         return plain.with(new PowerCut(kind, amount).toString());
     }
 

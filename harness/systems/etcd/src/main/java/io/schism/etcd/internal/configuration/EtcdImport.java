@@ -211,12 +211,11 @@ public final class EtcdImport {
     private void take(String name, Flag flag) {
         Parameter<?> own = OWN_SETTINGS.get(name);
         if (own != null) {
-            String value =
-                    switch (name) {
-                        case "heartbeat-interval", "election-timeout" -> flag.value() + "ms";
-                        case "pre-vote", "unsafe-no-fsync" -> flag.isOn() ? "on" : "off";
-                        default -> flag.value();
-                    };
+            String value = switch (name) {
+                case "heartbeat-interval", "election-timeout" -> flag.value() + "ms";
+                case "pre-vote", "unsafe-no-fsync" -> flag.isOn() ? "on" : "off";
+                default -> flag.value();
+            };
             if (own.accepts(value)) {
                 set(own.name(), value, flag.name() + "=" + flag.value());
                 return;

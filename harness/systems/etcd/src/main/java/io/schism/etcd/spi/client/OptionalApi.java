@@ -88,17 +88,15 @@ public enum OptionalApi {
         EtcdLeases leases = new EtcdLeases(channel);
         EtcdStore store = new EtcdStore(channel, leases, false, Set.of());
         try {
-            Object response =
-                    switch (this) {
-                        case RANGE_STREAM -> new RangeStream(channel, store).stream(KeyRange.prefix(key));
-                        case PROGRESS ->
-                            IntStream.range(0, PROGRESS_STREAMS)
-                                    .anyMatch(attempt -> answersProgressRequests(channel, store, key));
-                        case SERIALIZABLE_READS ->
-                            store.execute(new Get(KeyRange.one(key), 0, 0, null, Part.ENTRIES, true));
-                        case LEASES -> leases.keepAliveOnce(0); // no lease has this ID
-                        case LOCKS -> store.execute(new Release(false, LOCK_NAME, key, 0, 0));
-                    };
+            Object response = switch (this) {
+                case RANGE_STREAM -> new RangeStream(channel, store).stream(KeyRange.prefix(key));
+                case PROGRESS ->
+                    IntStream.range(0, PROGRESS_STREAMS)
+                            .anyMatch(attempt -> answersProgressRequests(channel, store, key));
+                case SERIALIZABLE_READS -> store.execute(new Get(KeyRange.one(key), 0, 0, null, Part.ENTRIES, true));
+                case LEASES -> leases.keepAliveOnce(0); // no lease has this ID
+                case LOCKS -> store.execute(new Release(false, LOCK_NAME, key, 0, 0));
+            };
             return !response.equals(false);
         } catch (StoreException e) {
             return e.kind() != Kind.UNSUPPORTED;

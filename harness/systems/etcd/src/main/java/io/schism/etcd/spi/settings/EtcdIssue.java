@@ -98,14 +98,13 @@ public enum EtcdIssue {
 
     /** Returns the issues that a workload could trigger, but avoids because they are not among the checked ones. */
     public static List<Guarantee> avoided(String workload, Set<EtcdIssue> checkedIssues) {
-        Set<EtcdIssue> reachable =
-                switch (workload) {
-                    case "store" -> EnumSet.allOf(EtcdIssue.class);
-                    case "kubernetes" -> EnumSet.of(PROGRESS, COMPACTION);
-                    case "watch" -> EnumSet.of(PROGRESS);
-                    case "lease", "service-discovery" -> EnumSet.of(PROGRESS, LEASES);
-                    default -> Set.of();
-                };
+        Set<EtcdIssue> reachable = switch (workload) {
+            case "store" -> EnumSet.allOf(EtcdIssue.class);
+            case "kubernetes" -> EnumSet.of(PROGRESS, COMPACTION);
+            case "watch" -> EnumSet.of(PROGRESS);
+            case "lease", "service-discovery" -> EnumSet.of(PROGRESS, LEASES);
+            default -> Set.of();
+        };
         return reachable.stream()
                 .filter(issue -> !checkedIssues.contains(issue))
                 .map(issue -> Guarantee.skipped(issue.guaranteeId(), AVOIDED))

@@ -239,13 +239,12 @@ final class RaftTranslator {
         // A later term makes the requester step down, whatever else the response says. An earlier one was read before
         // the request was handled.
         boolean yes = accepts.orElse(false) && term <= request.term();
-        MessageType type =
-                switch (request.type()) {
-                    case PRE_VOTE -> MessageType.PRE_VOTE_RESPONSE;
-                    case VOTE -> MessageType.VOTE_RESPONSE;
-                    case HEARTBEAT -> MessageType.HEARTBEAT_RESPONSE;
-                    default -> MessageType.APPEND_RESPONSE;
-                };
+        MessageType type = switch (request.type()) {
+            case PRE_VOTE -> MessageType.PRE_VOTE_RESPONSE;
+            case VOTE -> MessageType.VOTE_RESPONSE;
+            case HEARTBEAT -> MessageType.HEARTBEAT_RESPONSE;
+            default -> MessageType.APPEND_RESPONSE;
+        };
         RaftMessage response =
                 RaftMessage.of(type, from, to, yes ? request.term() : term).withRejected(!yes);
         if (yes) {

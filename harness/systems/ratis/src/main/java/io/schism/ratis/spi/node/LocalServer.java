@@ -162,16 +162,15 @@ public final class LocalServer {
         Supplier<CompletableFuture<RaftClientReply>> submission =
                 () -> write(ClientId.valueOf(attempt.client()), attempt.call(), attempt.command());
         CompletableFuture<RaftClientReply> first = submission.get();
-        CompletableFuture<RaftClientReply> last =
-                switch ((int) (attempt.call() % DUPLICATE_INTERVAL)) {
-                    case 0 -> submission.get();
-                    case 1 ->
-                        first.thenComposeAsync(reply -> reply.isSuccess()
-                                        && stateMachine.retryHorizon().covers(attempt.after(), System.nanoTime())
+        CompletableFuture<RaftClientReply> last = switch ((int) (attempt.call() % DUPLICATE_INTERVAL)) {
+            case 0 -> submission.get();
+            case 1 ->
+                first.thenComposeAsync(reply ->
+                        reply.isSuccess() && stateMachine.retryHorizon().covers(attempt.after(), System.nanoTime())
                                 ? submission.get()
                                 : first);
-                    default -> first;
-                };
+            default -> first;
+        };
         return last.handle((reply, failure) -> failure == null && reply.isSuccess()
                 ? new Reply.Result(probe.response(reply).orElseThrow())
                 : new Reply.Failure(

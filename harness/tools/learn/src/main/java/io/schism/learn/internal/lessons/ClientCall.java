@@ -151,13 +151,12 @@ record ClientCall(
         if (comparison.equals(Comparison.absent(comparison.key()))) {
             return "no " + comparison.key();
         }
-        String sign =
-                switch (comparison.sign()) {
-                    case EQUAL -> " = ";
-                    case NOT_EQUAL -> " ≠ ";
-                    case GREATER -> " > ";
-                    case LESS -> " < ";
-                };
+        String sign = switch (comparison.sign()) {
+            case EQUAL -> " = ";
+            case NOT_EQUAL -> " ≠ ";
+            case GREATER -> " > ";
+            case LESS -> " < ";
+        };
         return comparison.operand() instanceof String value
                 ? comparison.keys() + sign + shown(value)
                 : comparison.toString();

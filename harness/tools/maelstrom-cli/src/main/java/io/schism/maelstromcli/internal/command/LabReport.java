@@ -112,15 +112,14 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
 
     /** Returns the lines for one stage. */
     static List<String> describe(StageGrade grade) {
-        String passed =
-                switch (grade.result()) {
-                    case PASS -> " (" + Formats.count(grade.outcomes().size(), "case") + ")";
-                    case PARTIAL ->
-                        grade.outcomes().stream()
-                                .map(outcome -> outcome.labCase().id())
-                                .collect(joining(", ", " (passed ", ")"));
-                    default -> "";
-                };
+        String passed = switch (grade.result()) {
+            case PASS -> " (" + Formats.count(grade.outcomes().size(), "case") + ")";
+            case PARTIAL ->
+                grade.outcomes().stream()
+                        .map(outcome -> outcome.labCase().id())
+                        .collect(joining(", ", " (passed ", ")"));
+            default -> "";
+        };
         return lines(
                 grade.result().id(),
                 grade.stage().title() + passed,

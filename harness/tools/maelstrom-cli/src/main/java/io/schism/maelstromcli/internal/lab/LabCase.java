@@ -119,35 +119,34 @@ public enum LabCase {
     void play(LabCluster cluster) {
         LabScripts scripts = new LabScripts(cluster);
         TimerScripts timers = new TimerScripts(cluster);
-        Runnable script =
-                switch (this) {
-                    case ELECTION -> scripts::election;
-                    case RANDOM_TIMEOUT -> timers::randomTimeout;
-                    case TIMER_GRANTED_VOTE -> timers::grantedVote;
-                    case TIMER_REFUSED_VOTE -> timers::refusedVote;
-                    case TIMER_STALE_APPEND -> timers::staleAppend;
-                    case STABLE_LEADER -> scripts::stableLeader;
-                    case SPLIT_VOTE -> () -> scripts.splitVote(false);
-                    case VOTE_AFTER_APPEND -> scripts::voteAfterAppend;
-                    case MINORITY_ELECTION -> scripts::minorityElection;
-                    case LATE_VOTE -> scripts::lateVote;
-                    case DUPLICATE_VOTE -> scripts::duplicateVote;
-                    case COMMIT_QUORUM -> scripts::commitQuorum;
-                    case CONFLICTING_LOGS -> scripts::conflictingLogs;
-                    case TIMER_REJECTED_APPEND -> timers::rejectedAppend;
-                    case TIMER_STALE_CANDIDATE -> timers::staleCandidate;
-                    case LATE_APPEND -> scripts::lateAppend;
-                    case LATE_ACK -> scripts::lateAck;
-                    case DUPLICATE_RESPONSES -> scripts::duplicateResponses;
-                    case ELECTION_RESTRICTION -> () -> scripts.electionRestriction(false);
-                    case LONGER_LOG -> scripts::longerLog;
-                    case FIGURE_8 -> scripts::figure8;
-                    case VOTE_AFTER_RESTART -> () -> scripts.splitVote(true);
-                    case LOG_AFTER_RESTART -> () -> scripts.electionRestriction(true);
-                    case READ_AFTER_FAILOVER -> scripts::readAfterFailover;
-                    case STALE_READ -> scripts::staleRead;
-                    case SEARCH -> throw new IllegalStateException("the search has no fixed script");
-                };
+        Runnable script = switch (this) {
+            case ELECTION -> scripts::election;
+            case RANDOM_TIMEOUT -> timers::randomTimeout;
+            case TIMER_GRANTED_VOTE -> timers::grantedVote;
+            case TIMER_REFUSED_VOTE -> timers::refusedVote;
+            case TIMER_STALE_APPEND -> timers::staleAppend;
+            case STABLE_LEADER -> scripts::stableLeader;
+            case SPLIT_VOTE -> () -> scripts.splitVote(false);
+            case VOTE_AFTER_APPEND -> scripts::voteAfterAppend;
+            case MINORITY_ELECTION -> scripts::minorityElection;
+            case LATE_VOTE -> scripts::lateVote;
+            case DUPLICATE_VOTE -> scripts::duplicateVote;
+            case COMMIT_QUORUM -> scripts::commitQuorum;
+            case CONFLICTING_LOGS -> scripts::conflictingLogs;
+            case TIMER_REJECTED_APPEND -> timers::rejectedAppend;
+            case TIMER_STALE_CANDIDATE -> timers::staleCandidate;
+            case LATE_APPEND -> scripts::lateAppend;
+            case LATE_ACK -> scripts::lateAck;
+            case DUPLICATE_RESPONSES -> scripts::duplicateResponses;
+            case ELECTION_RESTRICTION -> () -> scripts.electionRestriction(false);
+            case LONGER_LOG -> scripts::longerLog;
+            case FIGURE_8 -> scripts::figure8;
+            case VOTE_AFTER_RESTART -> () -> scripts.splitVote(true);
+            case LOG_AFTER_RESTART -> () -> scripts.electionRestriction(true);
+            case READ_AFTER_FAILOVER -> scripts::readAfterFailover;
+            case STALE_READ -> scripts::staleRead;
+            case SEARCH -> throw new IllegalStateException("the search has no fixed script");
+        };
         script.run();
     }
 }

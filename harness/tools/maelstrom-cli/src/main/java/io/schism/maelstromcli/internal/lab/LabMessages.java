@@ -44,14 +44,13 @@ final class LabMessages {
 
     /** Returns whether a message can be the response to a request. */
     static boolean mayAnswer(RaftMessage response, RaftMessage request) {
-        boolean kind =
-                switch (response.type()) {
-                    case PRE_VOTE_RESPONSE -> request.type() == PRE_VOTE;
-                    case VOTE_RESPONSE -> request.type() == VOTE;
-                    case APPEND_RESPONSE -> request.type() == APPEND;
-                    case HEARTBEAT_RESPONSE -> request.type() == HEARTBEAT;
-                    default -> false;
-                };
+        boolean kind = switch (response.type()) {
+            case PRE_VOTE_RESPONSE -> request.type() == PRE_VOTE;
+            case VOTE_RESPONSE -> request.type() == VOTE;
+            case APPEND_RESPONSE -> request.type() == APPEND;
+            case HEARTBEAT_RESPONSE -> request.type() == HEARTBEAT;
+            default -> false;
+        };
         return kind
                 && between(response, request.to(), request.from())
                 && (response.rejected() || response.term() == request.term());

@@ -72,12 +72,11 @@ public final class LabReplayer implements Replayer {
             CaseOutcome outcome = played.deferredFailure()
                     .filter(deferred -> played.verdict() != Verdict.INVALID)
                     .orElse(played);
-            Finding finding =
-                    switch (outcome.verdict()) {
-                        case INVALID -> Finding.FAILED;
-                        case VALID -> Finding.PASSED;
-                        case UNKNOWN -> Finding.INCONCLUSIVE;
-                    };
+            Finding finding = switch (outcome.verdict()) {
+                case INVALID -> Finding.FAILED;
+                case VALID -> Finding.PASSED;
+                case UNKNOWN -> Finding.INCONCLUSIVE;
+            };
             List<String> summary = new ArrayList<>(List.of(outcome.verdict().name() + "  " + labCase.id(), ""));
             summary.addAll(outcome.details());
             summary.addAll(lab.warnings());

@@ -161,13 +161,12 @@ final class ShardSupervisor {
                 progress.accept("[" + number + "] waiting for room in the cluster");
             }
         }
-        Duration timeout =
-                switch (waiting.obstacle()) {
-                    case CONFIGURATION ->
-                        CONFIGURATION_TIMEOUT.compareTo(startTimeout) < 0 ? CONFIGURATION_TIMEOUT : startTimeout;
-                    case BACKOFF, SILENT_NODE -> startTimeout.plus(MAX_JOB_BACKOFF);
-                    case NONE, CAPACITY -> startTimeout;
-                };
+        Duration timeout = switch (waiting.obstacle()) {
+            case CONFIGURATION ->
+                CONFIGURATION_TIMEOUT.compareTo(startTimeout) < 0 ? CONFIGURATION_TIMEOUT : startTimeout;
+            case BACKOFF, SILENT_NODE -> startTimeout.plus(MAX_JOB_BACKOFF);
+            case NONE, CAPACITY -> startTimeout;
+        };
         if (hasWaited(timeout)) {
             problem = Optional.of(waiting.reason());
         }

@@ -235,15 +235,14 @@ class DamagedCampaignPropertyTest {
     /** Prefers the files that decide the verdict. */
     private static Path choose(Path shard, Random random) throws IOException {
         try (Stream<Path> all = Files.walk(shard)) {
-            List<Path> files =
-                    switch (random.nextInt(4)) {
-                        case 0 -> List.of(shard.resolve("campaign.jsonl"));
-                        case 1 -> all.filter(Files::isRegularFile).sorted().toList();
-                        default ->
-                            Stream.concat(CampaignContents.RECORDS.stream(), CampaignContents.STATEMENTS.stream())
-                                    .map(shard::resolve)
-                                    .toList();
-                    };
+            List<Path> files = switch (random.nextInt(4)) {
+                case 0 -> List.of(shard.resolve("campaign.jsonl"));
+                case 1 -> all.filter(Files::isRegularFile).sorted().toList();
+                default ->
+                    Stream.concat(CampaignContents.RECORDS.stream(), CampaignContents.STATEMENTS.stream())
+                            .map(shard::resolve)
+                            .toList();
+            };
             return files.get(random.nextInt(files.size()));
         }
     }

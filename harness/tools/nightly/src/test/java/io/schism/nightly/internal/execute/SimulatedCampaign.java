@@ -199,12 +199,11 @@ public final class SimulatedCampaign {
                                 ? List.of()
                                 : List.of(new Failure("replay", Anomaly.STALE_READ, "", 1, "The canary.")));
             }
-            Kind kind =
-                    switch (arguments.get(0)) {
-                        case CampaignRun.REPLAY -> Kind.REGRESSION;
-                        case CampaignRun.EXPLORE -> Kind.SEARCH;
-                        default -> Kind.PLANNED;
-                    };
+            Kind kind = switch (arguments.get(0)) {
+                case CampaignRun.REPLAY -> Kind.REGRESSION;
+                case CampaignRun.EXPLORE -> Kind.SEARCH;
+                default -> Kind.PLANNED;
+            };
             if (base.endsWith("trials")) {
                 kind = test.get(TestKey.BINARY).equals(REFERENCE) ? Kind.ON_REFERENCE : Kind.ON_BUILD;
             }

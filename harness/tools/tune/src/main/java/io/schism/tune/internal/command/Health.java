@@ -127,31 +127,28 @@ record Health(String status, String summary, List<Problem> problems) {
                 && findings.stream()
                         .allMatch(slow ->
                                 slow.count() < MIN_EVENTS && slow.longest().compareTo(ObservedProblem.OUTAGE) < 0);
-        boolean inconclusive =
-                switch (kind) {
-                    case UNKNOWN_WARNINGS, APPLICATION_MESSAGES, UNLOGGED_RESTART -> true;
-                    case UNKNOWN_ERRORS, UNEXPLAINED_ELECTIONS -> count < MIN_EVENTS || Advisor.isRare(count, span);
-                    default -> fewSamples;
-                };
-        boolean minor =
-                switch (kind) {
-                    case REMOVED_LEADER, MEMBERSHIP_CHANGE, MAINTENANCE -> true;
-                    // These are states that last, rather than events that recur.
-                    case NO_QUORUM,
-                            CUT_OFF,
-                            NO_PRE_VOTE,
-                            QUOTA,
-                            DISK_ERROR,
-                            CORRUPTION,
-                            CERTIFICATE,
-                            MISMATCH,
-                            DOWN,
-                            RESOURCES,
-                            FATAL_ERROR -> false;
-                    case SLOW_REQUESTS ->
-                        findings.stream().allMatch(minutes -> 10 * minutes.count() <= span.toMinutes());
-                    default -> Advisor.isRare(count, span);
-                };
+        boolean inconclusive = switch (kind) {
+            case UNKNOWN_WARNINGS, APPLICATION_MESSAGES, UNLOGGED_RESTART -> true;
+            case UNKNOWN_ERRORS, UNEXPLAINED_ELECTIONS -> count < MIN_EVENTS || Advisor.isRare(count, span);
+            default -> fewSamples;
+        };
+        boolean minor = switch (kind) {
+            case REMOVED_LEADER, MEMBERSHIP_CHANGE, MAINTENANCE -> true;
+            // These are states that last, rather than events that recur.
+            case NO_QUORUM,
+                    CUT_OFF,
+                    NO_PRE_VOTE,
+                    QUOTA,
+                    DISK_ERROR,
+                    CORRUPTION,
+                    CERTIFICATE,
+                    MISMATCH,
+                    DOWN,
+                    RESOURCES,
+                    FATAL_ERROR -> false;
+            case SLOW_REQUESTS -> findings.stream().allMatch(minutes -> 10 * minutes.count() <= span.toMinutes());
+            default -> Advisor.isRare(count, span);
+        };
         List<String> subjects =
                 findings.stream().map(ObservedProblem::subject).distinct().toList();
         return new Problem(

@@ -74,13 +74,12 @@ record MeasurementText(TunedDeployment deployment, Recommendation result) {
     }
 
     static String title(Way way) {
-        String fault =
-                switch (way) {
-                    case KILL -> "killed";
-                    case PARTITION -> "isolated";
-                    case PAUSE -> "paused";
-                    case TERMINATE -> "stopped gracefully";
-                };
+        String fault = switch (way) {
+            case KILL -> "killed";
+            case PARTITION -> "isolated";
+            case PAUSE -> "paused";
+            case TERMINATE -> "stopped gracefully";
+        };
         return "Measured failovers (leader " + fault + ")";
     }
 

@@ -98,13 +98,12 @@ record Objection(Reach reach, String text) {
                         .toList();
                 String unexplained = (observed.hasAllLogs() ? "If" : "Include the logs of all members or, if")
                         + " the leader was paused, add the length, such as --pause 2s.";
-                String hint =
-                        switch (cause) {
-                            case QUORUM_LOST ->
-                                "The leader did not hear from its quorum; check its links, and the followers for stalls.";
-                            case HIGHER_TERM -> "No timeout prevents these; enable pre-vote first.";
-                            default -> unexplained;
-                        };
+                String hint = switch (cause) {
+                    case QUORUM_LOST ->
+                        "The leader did not hear from its quorum; check its links, and the followers for stalls.";
+                    case HIGHER_TERM -> "No timeout prevents these; enable pre-vote first.";
+                    default -> unexplained;
+                };
                 String text = "the logs contain " + Formats.count(elections.size(), "election")
                         + (cause == Cause.HIGHER_TERM
                                 ? " that a follower forced: "

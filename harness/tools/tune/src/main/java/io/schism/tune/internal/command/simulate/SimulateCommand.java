@@ -273,12 +273,11 @@ public final class SimulateCommand extends Subcommand {
                                 .mapToObj(node -> "n" + (node + 1) + " (" + describe(byNode.get(node)) + ")")
                                 .collect(Collectors.joining(", ")))
                 + (noPreVote && system != Implementation.PAPER ? ", no pre-vote" : "");
-        String name =
-                switch (system) {
-                    case ETCD -> "etcd";
-                    case RATIS -> "Apache Ratis";
-                    case PAPER -> "Raft as in its paper";
-                };
+        String name = switch (system) {
+            case ETCD -> "etcd";
+            case RATIS -> "Apache Ratis";
+            case PAPER -> "Raft as in its paper";
+        };
         return "Simulated, not measured: " + name + ", " + topology.nodes() + " nodes, " + timeouts + ", "
                 + (topology.isUniform() ? "round trip " + time(topology.longestRoundTrip()) : topology)
                 + (jitter.isZero() ? "" : " and " + time(jitter) + " of jitter")
