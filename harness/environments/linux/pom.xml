@@ -32,33 +32,6 @@
 
   <build>
     <plugins>
-      <!-- Embeds JNA for the class loader in Libc. It is on no class path. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>embed-jna</id>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>unpack</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>net.java.dev.jna</groupId>
-                  <artifactId>jna</artifactId>
-                  <version>${jna.version}</version>
-                </artifactItem>
-              </artifactItems>
-              <includes>com/sun/jna/**/*.class,com/sun/jna/linux-*/*,META-INF/LICENSE,META-INF/AL2.0</includes>
-              <outputDirectory>${project.build.outputDirectory}/META-INF/schism/jna</outputDirectory>
-              <!-- If an IDE deletes the classes, the next build unpacks them again. -->
-              <markersDirectory>${project.build.outputDirectory}/META-INF/schism/jna</markersDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- Publishes the test helpers for the tests of dependent modules. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Options for every JVM that runs on Schism's class path. Netty, Protobuf and JNA load native code and use
+ * Options for every JVM that runs on Schism's class path. Schism and its libraries call native code and use
  * {@code sun.misc.Unsafe}, and JDK 24 and later warn about both. JDK 17 accepts these options too. The launcher
  * {@code ./schism} passes the same ones.
  */

@@ -80,7 +80,7 @@ final class AgentContainer implements AutoCloseable {
         return HostConfig.newHostConfig()
                 .withNetworkMode("container:" + sidecarId)
                 .withReadonlyRootfs(true)
-                .withTmpFs(Map.of("/tmp", "exec", AgentControl.DIRECTORY, "")) // JNA loads its library from /tmp
+                .withTmpFs(Map.of("/tmp", "", AgentControl.DIRECTORY, ""))
                 .withSecurityOpts(List.of("no-new-privileges"))
                 .withCapDrop(Capability.ALL);
     }

@@ -107,7 +107,6 @@ final class DiskMounts {
                 null,
                 PropagationMode.RSHARED);
         return isolated()
-                .withTmpFs(Map.of("/tmp", "exec")) // JNA loads its library from /tmp
                 .withCapAdd(Capability.SYS_ADMIN)
                 .withDevices(new Device("rw", "/dev/fuse", "/dev/fuse"))
                 // The default profile forbids mount(2).

@@ -2,7 +2,6 @@ package io.schism.docker.internal.image;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.image.ImagePrograms;
-import io.schism.api.spi.library.JdkLoader;
 import io.schism.base.spi.file.ResourceText;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.SearchPath;
@@ -31,7 +30,7 @@ import java.util.zip.ZipEntry;
 
 /**
  * Defines the helper image: a shell, network tools, a Java runtime, the shaper and the {@link Tunnel}. These two,
- * and what loads JNA for them, are the only Schism code in it, so other code changes do not trigger a rebuild.
+ * and {@link Libc}, are the only Schism code in it, so other code changes do not trigger a rebuild.
  */
 final class SidecarImage {
     private static final String MODULES = "java.base,java.logging,jdk.unsupported,jdk.crypto.ec";
@@ -164,16 +163,15 @@ final class SidecarImage {
         }
     }
 
-    /** Returns the classes of both programs and JNA, keyed by their paths in the image. */
+    /** Returns the classes of both programs, keyed by their paths in the image. */
     private static Map<String, byte[]> ownFiles() {
         Map<String, byte[]> files = new TreeMap<>();
         try {
-            for (Class<?> type : List.of(ContainerNetwork.shaper(), Tunnel.class, Libc.class, JdkLoader.class)) {
+            for (Class<?> type : List.of(ContainerNetwork.shaper(), Tunnel.class, Libc.class)) {
                 read(origin(type), type.getPackageName().replace('.', '/') + "/", files);
             }
-            read(origin(Libc.class), Libc.JNA_DIRECTORY, files);
         } catch (IOException e) {
-            throw new EnvironmentException("cannot read the shaper's classes and libraries: " + e.getMessage(), e);
+            throw new EnvironmentException("cannot read the shaper's classes: " + e.getMessage(), e);
         }
         return files;
     }

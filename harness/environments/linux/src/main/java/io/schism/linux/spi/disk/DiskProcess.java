@@ -53,8 +53,6 @@ final class DiskProcess implements AutoCloseable {
                 "-XX:-UsePerfData",
                 JvmOptions.ALLOW_NATIVE_ACCESS,
                 JvmOptions.ALLOW_UNSAFE,
-                // JNA would run ldconfig to list directories, which it does not search for the C library.
-                "-Djna.platform.library.path=",
                 // By default the JVM logs warnings to stdout, which carries the responses.
                 "-Xlog:disable",
                 "-Xlog:all=warning:stderr",

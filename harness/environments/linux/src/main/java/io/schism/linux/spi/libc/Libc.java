@@ -1,61 +1,50 @@
 package io.schism.linux.spi.libc;
 
-import io.schism.api.spi.library.JdkLoader;
-import java.io.FileNotFoundException;
-import java.io.IOException;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.Constructor;
+import static java.util.Objects.requireNonNull;
+
+import java.lang.foreign.MemorySegment;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.net.URI;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Calls functions of the C library through <a href="https://github.com/java-native-access/jna">JNA</a>. Thread-safe.
- *
- * <p>JNA cannot be relocated like Schism's other libraries, because its native code refers to its classes by name. This
- * module's jar therefore holds it in a {@linkplain #JNA_DIRECTORY directory} that only a private class loader reads, so
- * a user's project can have any other version.
- */
+/** Calls functions of Linux's C library. A function runs on the calling thread, and may block. Thread-safe. */
 public final class Libc {
-    /** The resource directory that holds the classes and the native libraries of JNA. */
-    public static final String JNA_DIRECTORY = "META-INF/schism/jna/";
-
-    private static final String NATIVE_CLASS_FILE = "com/sun/jna/Native.class";
-    private static final String TEMPORARY_DIRECTORY = "jna.tmpdir";
-
     private Libc() {}
 
     /**
-     * Returns an implementation of an interface whose methods are named after functions of the C library. Parameters
-     * can be numbers, strings, arrays of either, and direct buffers, which are passed from their position.
+     * Returns an implementation of an interface whose methods are named after functions of the C library, which may be
+     * variadic. A method returns an {@code int}, a {@code long} or a string, and has up to six parameters:
      *
-     * @throws LinkageError if JNA has no native library for this platform, or cannot extract it to the temporary
-     *     directory
+     * <ul>
+     *   <li>{@code int} and {@code long}
+     *   <li>strings and arrays, which are copied for the call; arrays of numbers are then copied back
+     *   <li>direct buffers, which are passed from their position without a copy
+     * </ul>
+     *
+     * @throws LinkageError if this is not Linux, the JVM denies native access, or a function does not exist
      */
     public static <T> T bind(Class<T> functions) {
-        try {
-            InvocationHandler handler = Jna.LOADED.handler.newInstance("c", functions, Map.of());
-            return functions.cast(
-                    Proxy.newProxyInstance(functions.getClassLoader(), new Class<?>[] {functions}, handler));
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("cannot load the C library: " + e.getCause(), e);
+        // Other systems have functions of the same names, but different constants and structures.
+        String system = System.getProperty("os.name");
+        if (!"Linux".equals(system)) {
+            throw new UnsatisfiedLinkError("this needs Linux, not " + system);
         }
+        Map<String, NativeFunction> byName = new HashMap<>();
+        for (Method method : functions.getMethods()) {
+            byName.put(method.getName(), NativeFunction.find(method));
+        }
+        InvocationHandler handler = (_, method, arguments) ->
+                requireNonNull(byName.get(method.getName())).call(arguments == null ? new Object[0] : arguments);
+        return functions.cast(Proxy.newProxyInstance(functions.getClassLoader(), new Class<?>[] {functions}, handler));
     }
 
     /** Returns the {@code errno} of the last function that this thread called. */
     public static int errno() {
-        try {
-            return (int) Jna.LOADED.lastError.invokeExact();
-        } catch (Throwable e) {
-            throw new LinkageError("cannot read errno", e);
-        }
+        return NativeFunction.errno();
     }
 
     /** Returns zeroed native memory in the platform's byte order. It is freed once the buffer is unreachable. */
@@ -65,52 +54,6 @@ public final class Libc {
 
     /** Returns the address of a direct buffer's position, for structures that contain pointers. */
     public static long address(ByteBuffer direct) {
-        return bind(Memory.class).memset(direct, 0, 0);
-    }
-
-    private interface Memory {
-        /** Returns its first argument. */
-        long memset(ByteBuffer bytes, int value, long length);
-    }
-
-    private record Jna(Constructor<? extends InvocationHandler> handler, MethodHandle lastError) {
-        static final Jna LOADED = load();
-
-        private static Jna load() {
-            // By default, JNA extracts its native library below the home directory, and leaves directories there.
-            boolean unset =
-                    System.getProperties().putIfAbsent(TEMPORARY_DIRECTORY, System.getProperty("java.io.tmpdir"))
-                            == null;
-            try {
-                ClassLoader loader = new URLClassLoader("jna", new URL[] {root()}, JdkLoader.INSTANCE);
-                // Reflection would resolve every method, and some need java.desktop, which the images of helpers lack.
-                MethodHandle lastError = MethodHandles.publicLookup()
-                        .findStatic(
-                                Class.forName("com.sun.jna.Native", true, loader),
-                                "getLastError",
-                                MethodType.methodType(int.class));
-                return new Jna(
-                        loader.loadClass("com.sun.jna.Library$Handler")
-                                .asSubclass(InvocationHandler.class)
-                                .getConstructor(String.class, Class.class, Map.class),
-                        lastError);
-            } catch (IOException | ReflectiveOperationException e) {
-                throw new LinkageError("the jar of schism-linux is incomplete; build or download it again", e);
-            } finally {
-                if (unset) {
-                    System.clearProperty(TEMPORARY_DIRECTORY);
-                }
-            }
-        }
-
-        private static URL root() throws IOException {
-            URL file = Libc.class.getResource("/" + JNA_DIRECTORY + NATIVE_CLASS_FILE);
-            if (file == null) {
-                throw new FileNotFoundException(JNA_DIRECTORY + NATIVE_CLASS_FILE);
-            }
-            String location = file.toString();
-            return URI.create(location.substring(0, location.length() - NATIVE_CLASS_FILE.length()))
-                    .toURL();
-        }
+        return MemorySegment.ofBuffer(direct).address();
     }
 }
