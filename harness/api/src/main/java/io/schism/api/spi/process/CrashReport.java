@@ -68,10 +68,13 @@ public record CrashReport(Severity severity, String message, String frame, List<
     /** Finds the last fatal error, or else a recent error, or else the last message. Empty if there is no message. */
     public static Optional<CrashReport> in(List<String> log) {
         // A secret is recognized only in a whole line, so it is masked before the lines are cut.
-        List<String> lines = Stream.of(
-                        Secrets.blankProse(String.join("\n", log)).split("\n", -1))
-                .map(line -> Texts.fit(line, MAX_LINE_LENGTH))
-                .toList();
+        return unmasked(List.of(Secrets.blankProse(String.join("\n", log)).split("\n", -1)));
+    }
+
+    /** Like {@link #in}, but leaves secrets in place. It serves to find a cause, and is never printed or stored. */
+    public static Optional<CrashReport> unmasked(List<String> log) {
+        List<String> lines =
+                log.stream().map(line -> Texts.fit(line, MAX_LINE_LENGTH)).toList();
         int error = -1;
         int last = -1;
         int messages = 0;
@@ -133,10 +136,10 @@ public record CrashReport(Severity severity, String message, String frame, List<
                 .filter(later -> later.startsWith(CAUSED_BY))
                 .limit(LINES_AFTER);
         List<String> lines = Stream.concat(log.subList(Math.max(0, index - LINES_BEFORE), end).stream(), causes)
-                .map(CrashReport::printable)
+                .map(Texts::blankControls)
                 .toList();
         return new CrashReport(
-                severity, printable(Texts.fit(message, MAX_MESSAGE_LENGTH)), frame(log.subList(index + 1, end)), lines);
+                severity, Texts.blankControls(Texts.fit(message, MAX_MESSAGE_LENGTH)), frame(log.subList(index + 1, end)), lines);
     }
 
     private static String frame(List<String> trace) {
@@ -147,7 +150,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
                 .filter(function -> !LIBRARY.matcher(function).find())
                 .findFirst()
                 // Module paths and the numbers of closures change between releases.
-                .map(function -> printable(function.replaceAll(".*/|[(*)]|\\.func[\\d.]+|\\$\\d+", "")))
+                .map(function -> Texts.blankControls(function.replaceAll(".*/|[(*)]|\\.func[\\d.]+|\\$\\d+", "")))
                 .orElse("");
     }
 

@@ -37,7 +37,7 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report, Optional<Cr
 
     static ExitDiagnosis of(ProcessExit exit) {
         List<String> hidden = exit.log().stream().map(Secrets::hidePlaces).toList();
-        return new ExitDiagnosis(exit, CrashReport.in(exit.log()), CrashReport.in(hidden));
+        return new ExitDiagnosis(exit, CrashReport.unmasked(exit.log()), CrashReport.in(hidden));
     }
 
     Severity severity() {
