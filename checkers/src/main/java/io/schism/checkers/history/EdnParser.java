@@ -149,33 +149,29 @@ final class EdnParser extends EdnCharacters {
     private @Nullable Object readDispatchForm() throws IOException {
         int second = lookAhead(1);
         position++;
-        switch (second) {
-            case '{' -> {
-                return set();
-            }
+        return switch (second) {
+            case '{' -> set();
             case '"', '(', '^', '\'' -> { // regex, anonymous function, metadata or var quote
                 position += second == '\'' ? 1 : 0;
-                return value();
+                yield value();
             }
-            case '<' -> {
-                return readUnreadableForm();
-            }
+            case '<' -> readUnreadableForm();
             case '#' -> { // ##Inf, ##-Inf, ##NaN
                 position++;
-                return token().replace("Inf", "Infinity");
+                yield token().replace("Inf", "Infinity");
             }
             case ':' -> {
                 String namespace = token().substring(1);
-                return peek() == '{' ? map(namespace) : value();
+                yield peek() == '{' ? map(namespace) : value();
             }
             default -> {
                 String tag = token();
                 Object value = value();
-                return tag.equals("object") && value instanceof List<?> parts && !parts.isEmpty()
-                        ? checkObjectReference(String.valueOf(parts.get(parts.size() - 1)))
+                yield tag.equals("object") && value instanceof List<?> parts && !parts.isEmpty()
+                        ? checkObjectReference(String.valueOf(parts.getLast()))
                         : value;
             }
-        }
+        };
     }
 
     /** Reads an object as printed by old Clojure versions: {@code #<Atom@1f: 7>}. */

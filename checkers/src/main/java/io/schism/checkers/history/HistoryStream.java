@@ -112,7 +112,7 @@ public final class HistoryStream implements HistoryArchive {
                     consumer.accept(operation);
                 }
             }
-            return batch.isEmpty() || batch.get(batch.size() - 1).index() < to - 1;
+            return batch.isEmpty() || batch.getLast().index() < to - 1;
         };
         Map.Entry<Long, Position> start = positions.floorEntry(from);
         if (start == null || inheritsKeys) {

@@ -48,7 +48,7 @@ public final class PendingInvocations {
 
     /** Consumes an invocation of a history that may have gaps. It replaces the pending invocation of its process. */
     public void add(Operation invocation) {
-        var unused = complete(invocation);
+        var _ = complete(invocation);
         insert(invocation);
     }
 

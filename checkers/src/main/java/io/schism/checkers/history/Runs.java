@@ -15,7 +15,7 @@ final class Runs {
      * treated as one run, unless {@code restartsAreRuns} is set.
      */
     static List<List<Operation>> split(List<Operation> operations, boolean restartsAreRuns) {
-        if (operations.isEmpty() || operations.get(operations.size() - 1).index() == operations.size() - 1) {
+        if (operations.isEmpty() || operations.getLast().index() == operations.size() - 1) {
             return List.of(operations); // The index never restarts.
         }
         List<List<Operation>> runs = new ArrayList<>();

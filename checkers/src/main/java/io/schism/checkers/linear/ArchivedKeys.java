@@ -45,7 +45,7 @@ record ArchivedKeys(HistoryArchive archive, long bytes) {
                 groups.add(new ArrayList<>());
                 room = capacity();
             }
-            groups.get(groups.size() - 1).add(key);
+            groups.getLast().add(key);
             room -= key.invocations;
         }
         return groups;

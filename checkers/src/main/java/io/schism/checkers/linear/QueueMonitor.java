@@ -200,7 +200,7 @@ final class QueueMonitor {
     }
 
     private @Nullable Element last() {
-        return longest.isEmpty() ? null : longest.get(longest.size() - 1);
+        return longest.isEmpty() ? null : longest.getLast();
     }
 
     private int presentFrom(Element element) {

@@ -144,7 +144,7 @@ final class ReasonFinder {
         String never = value + " was never " + formatter.written(targetAction);
         List<Integer> failed = failed(token);
         if (!failed.isEmpty()) {
-            int last = failed.get(failed.size() - 1);
+            int last = failed.getLast();
             return new ViolationReason(
                     reads ? "Aborted read" : ViolationReason.NOT_LINEARIZABLE,
                     never + ": " + formatter.call(last) + " failed"

@@ -93,15 +93,16 @@ final class UniqueRegister {
         int[] written = filled(actions.size());
         for (int action = 0; action < actions.size(); action++) {
             Action step = actions.get(action);
-            if (step instanceof RegisterAction.Read one) {
-                read[action] = number(numbers, one.value());
-            } else if (step instanceof RegisterAction.Write one) {
-                written[action] = number(numbers, one.value());
-            } else if (step instanceof RegisterAction.CompareAndSet one) {
-                read[action] = number(numbers, one.from());
-                written[action] = number(numbers, one.to());
-            } else {
-                return null;
+            switch (step) {
+                case RegisterAction.Read one -> read[action] = number(numbers, one.value());
+                case RegisterAction.Write one -> written[action] = number(numbers, one.value());
+                case RegisterAction.CompareAndSet one -> {
+                    read[action] = number(numbers, one.from());
+                    written[action] = number(numbers, one.to());
+                }
+                default -> {
+                    return null;
+                }
             }
         }
         if (!unique(all, written, numbers.size(), first, true)) {

@@ -240,7 +240,7 @@ final class ChangeLog {
     private PendingViolation missedEvents(StoreCall poll, List<Revision> omitted) {
         Operation completion = poll.completion();
         Revision first = omitted.get(0);
-        long last = omitted.get(omitted.size() - 1).number();
+        long last = omitted.getLast().number();
         return new PendingViolation(
                         Stage.DIVERGENCE,
                         first.number(),
@@ -269,7 +269,7 @@ final class ChangeLog {
         end = revision.number();
         for (Entry change : revision.changes()) {
             List<Version> all = keys.computeIfAbsent(change.key(), key -> new ArrayList<>(2));
-            Version before = all.isEmpty() ? null : all.get(all.size() - 1);
+            Version before = all.isEmpty() ? null : all.getLast();
             Entry current = before == null || before.entry.deleted() ? null : before.entry;
             versionsUnknown |= change.version() == Entry.UNKNOWN_VERSION;
             creationsUnknown |= change.createRevision() == Entry.CREATED_EARLIER;

@@ -80,22 +80,34 @@ final class Execution {
 
     private void run(StoreRequest request, @Nullable StoreResponse actual) {
         revision = request instanceof Get old && old.at() > 0 ? old.at() : base;
-        if (request instanceof Get get) {
-            scope = List.of(get.keys());
-            read(get, (GetResult) actual);
-        } else if (request instanceof Put put) {
-            scope = List.of();
-            write(put, (PutResult) actual);
-        } else if (request instanceof Append append) {
-            write(append.after(get(append.key())), (PutResult) actual);
-        } else if (request instanceof Delete delete) {
-            scope = List.of(delete.keys());
-            delete(delete, (DeleteResult) actual);
-        } else if (request instanceof Txn txn) {
-            scope = txn.comparisons().stream().map(Comparison::keys).toList();
-            runTxn(txn, (TxnResult) actual);
-        } else {
-            throw new IllegalArgumentException(request + " reads and writes no keys");
+        switch (request) {
+            case Get get -> {
+                scope = List.of(get.keys());
+                read(get, (GetResult) actual);
+            }
+            case Put put -> {
+                scope = List.of();
+                write(put, (PutResult) actual);
+            }
+            case Append append -> write(append.after(get(append.key())), (PutResult) actual);
+            case Delete delete -> {
+                scope = List.of(delete.keys());
+                delete(delete, (DeleteResult) actual);
+            }
+            case Txn txn -> {
+                scope = txn.comparisons().stream().map(Comparison::keys).toList();
+                runTxn(txn, (TxnResult) actual);
+            }
+            case StoreRequest.Grant _,
+                    StoreRequest.KeepAlive _,
+                    StoreRequest.Revoke _,
+                    StoreRequest.ListLeases _,
+                    StoreRequest.Compact _,
+                    StoreRequest.Acquire _,
+                    StoreRequest.Release _,
+                    StoreRequest.Leader _,
+                    StoreRequest.Proclaim _,
+                    StoreRequest.Changes _ -> throw new IllegalArgumentException(request + " reads and writes no keys");
         }
     }
 

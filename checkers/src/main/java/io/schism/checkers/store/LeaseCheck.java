@@ -349,7 +349,7 @@ final class LeaseCheck {
         }
         Optional<Extension> binding = binding(expiry);
         if (binding.isEmpty()) {
-            Extension last = expiry.keepAlives.get(expiry.keepAlives.size() - 1);
+            Extension last = expiry.keepAlives.getLast();
             earlyExpiry.excuse(terms.formerLeader(expiry)
                     .orElse(LeaseTiming.UNCONFIRMED_KEEP_ALIVE.since(last.sent(), last.call.completion())));
             return Optional.empty();

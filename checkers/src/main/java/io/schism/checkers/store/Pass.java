@@ -354,7 +354,7 @@ final class Pass {
                         () -> watches.checkFiltered(poll, watch.from(), watched, response, compactedNow, opening));
             }
         }
-        observe(changes.isEmpty() ? 0 : changes.get(changes.size() - 1).modRevision(), poll);
+        observe(changes.isEmpty() ? 0 : changes.getLast().modRevision(), poll);
     }
 
     private void observe(long revision, StoreCall call) {

@@ -52,8 +52,7 @@ final class WatchCheck {
     /** Returns the last revision that a response covers. */
     static long lastRevision(WatchResponse response) {
         List<Entry> all = response.changes();
-        return Math.max(
-                response.revision(), all.isEmpty() ? 0 : all.get(all.size() - 1).modRevision());
+        return Math.max(response.revision(), all.isEmpty() ? 0 : all.getLast().modRevision());
     }
 
     /** Returns whether the events of a response are in order, and reports them if they are not. */

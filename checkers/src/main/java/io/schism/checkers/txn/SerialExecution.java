@@ -154,9 +154,7 @@ final class SerialExecution {
             for (int version = accesses.firstWrite[writer]; version < accesses.firstWrite[writer + 1]; version++) {
                 if (accesses.key(version) == accesses.key(stale)) {
                     List<Step> cycle = new ArrayList<>();
-                    for (int t = writer;
-                            t != reader;
-                            t = cycle.get(cycle.size() - 1).to()) {
+                    for (int t = writer; t != reader; t = cycle.getLast().to()) {
                         cycle.add(Objects.requireNonNull(reached.get(t)));
                     }
                     cycle.add(new Step(Kind.RW, reader, writer, stale, version));

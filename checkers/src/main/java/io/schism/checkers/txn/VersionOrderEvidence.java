@@ -172,7 +172,7 @@ final class VersionOrderEvidence {
                 case NEXT_INVOCATION, RUNS -> {}
             }
         }
-        String last = facts.remove(facts.size() - 1);
+        String last = facts.removeLast();
         return (condition.isEmpty() ? "in every order, " : "if " + condition + ", then ") + String.join(", ", facts)
                 + ", yet " + last;
     }

@@ -21,7 +21,7 @@ final class HelpRequests {
     /** Throws a {@link ParameterException} if such an option would cause other arguments to be ignored. */
     static void requireAlone(ParseResult root) {
         List<CommandLine> commands = root.asCommandLineList();
-        CommandLine last = commands.get(commands.size() - 1);
+        CommandLine last = commands.getLast();
         List<String> arguments = new ArrayList<>();
         for (CommandLine command : commands) {
             ParseResult parsed = command.getParseResult();

@@ -52,7 +52,7 @@ final class IntendedArguments {
      */
     static void rejectValueInPlaceOfFile(ParseResult root) {
         List<CommandLine> commands = root.asCommandLineList();
-        CommandLine command = commands.get(commands.size() - 1);
+        CommandLine command = commands.getLast();
         for (PositionalParamSpec parameter : command.getParseResult().matchedPositionals()) {
             Object value = parameter.getValue();
             if (value instanceof Optional<?> given && given.orElse(null) instanceof Path file && !Files.exists(file)) {

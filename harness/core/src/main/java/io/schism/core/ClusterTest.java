@@ -435,8 +435,8 @@ public final class ClusterTest {
                 progress::add,
                 result -> {});
         if (!report.passed()) {
-            throw new AssertionError(Secrets.mask(system.name() + " does not meet the contract\n" + report + "\n"
-                    + progress.get(progress.size() - 1)));
+            throw new AssertionError(
+                    Secrets.mask(system.name() + " does not meet the contract\n" + report + "\n" + progress.getLast()));
         }
         return report;
     }

@@ -119,7 +119,7 @@ public final class RunningCluster implements AutoCloseable {
      * @throws io.schism.api.environment.EnvironmentException if that takes longer than {@code ready-timeout}, by default 60 s
      */
     public void awaitReady() {
-        var unused = Readiness.await(
+        var _ = Readiness.await(
                 cluster.environment(), cluster.system(), cluster.configuration().readyTimeout());
     }
 

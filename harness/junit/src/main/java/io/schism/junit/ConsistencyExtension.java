@@ -268,7 +268,7 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
     private record Started(RunningCluster cluster) implements Resource {
         @Override
         public void close() {
-            var unused = cluster.finish();
+            var _ = cluster.finish();
         }
     }
 

@@ -114,9 +114,7 @@ final class KeyValueStore implements Keyspace {
 
     @Override
     public synchronized Optional<List<Entry>> rangeAt(KeyRange keys, long index) {
-        long newest = changes.isEmpty()
-                ? compactedIndex
-                : changes.get(changes.size() - 1).modRevision();
+        long newest = changes.isEmpty() ? compactedIndex : changes.getLast().modRevision();
         if (index >= newest && index <= lastAppliedIndex()) {
             return Optional.of(range(keys));
         }

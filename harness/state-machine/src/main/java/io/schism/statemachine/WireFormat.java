@@ -42,7 +42,7 @@ public final class WireFormat {
 
     /** Decodes a request, or throws {@link IllegalArgumentException}. */
     public static WireCall call(byte[] request) {
-        var unused = route(request);
+        var _ = route(request);
         String text = new String(request, StandardCharsets.UTF_8);
         int space = text.indexOf(' ', 2);
         if (space < 0) {

@@ -108,7 +108,7 @@ public record ApplicationEvents(List<Event> events) {
                         .toList())
                 .events;
         List<Event> faults = last(before.stream().filter(Event::isFault).toList(), MAX_DESCRIBED_FAULTS);
-        long lastFault = faults.isEmpty() ? 0 : faults.get(faults.size() - 1).timeNanos;
+        long lastFault = faults.isEmpty() ? 0 : faults.getLast().timeNanos;
         Map<Boolean, List<Event>> earlier = before.stream()
                 .filter(event -> !event.isFault())
                 .collect(Collectors.partitioningBy(event -> event.timeNanos < lastFault));

@@ -250,7 +250,7 @@ public final class InputValue {
 
     /** Like {@link #interpret}, for code without a result. */
     public void check(Runnable check) {
-        var unused = interpret(() -> {
+        var _ = interpret(() -> {
             check.run();
             return this;
         });

@@ -94,7 +94,7 @@ final class Explanation {
                 .map(frame -> "the static initializer of " + origins.describe(frame.className()))
                 .orElse("a static initializer");
         Thrown cause = causes.get(0);
-        Thrown root = causes.get(causes.size() - 1);
+        Thrown root = causes.getLast();
         return initializer + " threw " + text(cause.type(), cause)
                 + firstOutsideJdk(cause).map(frame -> " at " + frame.source()).orElse("")
                 + (cause.message().contains(root.message()) ? "" : ", caused by " + text(root.type(), root))

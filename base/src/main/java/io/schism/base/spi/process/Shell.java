@@ -59,7 +59,7 @@ public final class Shell {
         String target = usesProcessGroups()
                 ? "kill -" + name + " -" + pid + " || kill -" + name + " " + pid
                 : "kill -" + name + " " + pid;
-        var unused = Subprocess.run(Duration.ofSeconds(SIGNAL_TIMEOUT_SECONDS), "sh", "-c", target);
+        var _ = Subprocess.run(Duration.ofSeconds(SIGNAL_TIMEOUT_SECONDS), "sh", "-c", target);
     }
 
     /** Removes the proxy variables from an environment, because node traffic must use Schism's proxy. */

@@ -46,7 +46,7 @@ public final class Subprocess {
         Process process = builder.start();
         process.getOutputStream().close();
         CompletableFuture<Result> result = new CompletableFuture<>();
-        var unused = DaemonThread.start("schism-subprocess", () -> {
+        var _ = DaemonThread.start("schism-subprocess", () -> {
             try {
                 String output = BoundedInput.text(
                         process.getInputStream(),

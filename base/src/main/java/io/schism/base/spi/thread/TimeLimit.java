@@ -28,7 +28,7 @@ public final class TimeLimit {
 
     static <T> T call(Duration time, InputLimit limit, String what, IOSupplier<T> exchange) throws IOException {
         FutureTask<T> task = new FutureTask<>(exchange::get);
-        var unused = DaemonThread.start("schism-exchange", task);
+        var _ = DaemonThread.start("schism-exchange", task);
         try {
             return task.get(time.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {

@@ -116,7 +116,7 @@ public final class UniqueIds implements IncrementalChecker {
             if (!first.containsValue(null)) {
                 return;
             }
-            archive.read(0, duplicates.get(duplicates.size() - 1).index(), operation -> {
+            archive.read(0, duplicates.getLast().index(), operation -> {
                 if (operation.ofClient()
                         && operation.type() == Operation.Type.OK
                         && operation.f().equals("generate")) {

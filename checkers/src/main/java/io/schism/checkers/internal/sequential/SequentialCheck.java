@@ -90,17 +90,17 @@ final class SequentialCheck {
         Object key = invocation.key();
         int expects = NONE;
         int writes = NONE;
-        if (action == null) {
-            return;
-        } else if (action instanceof RegisterAction.Read read) {
-            expects = value(key, read.value());
-        } else if (action instanceof RegisterAction.Write write) {
-            writes = value(key, write.value());
-        } else if (action instanceof RegisterAction.CompareAndSet cas) {
-            expects = value(key, cas.from());
-            writes = value(key, cas.to());
-        } else {
-            throw new NotInModelException("sequential consistency is checked only for read, write and cas");
+        switch (action) {
+            case RegisterAction.Read read -> expects = value(key, read.value());
+            case RegisterAction.Write write -> writes = value(key, write.value());
+            case RegisterAction.CompareAndSet cas -> {
+                expects = value(key, cas.from());
+                writes = value(key, cas.to());
+            }
+            case null -> {
+                return;
+            }
+            default -> throw new NotInModelException("sequential consistency is checked only for read, write and cas");
         }
         accesses.add(new Access(invocation.process(), index, ok ? pair : NONE, value(key, initial), expects, writes));
     }

@@ -221,8 +221,8 @@ public final class Availability implements IncrementalChecker {
         Map<String, List<Unavailability>> parts = new TreeMap<>();
         for (Unavailability kind : kinds) {
             split.apply(kind)
-                    .forEach((name, times) -> parts.computeIfAbsent(name, unused -> new ArrayList<>())
-                            .add(kind.of(times)));
+                    .forEach((name, times) ->
+                            parts.computeIfAbsent(name, _ -> new ArrayList<>()).add(kind.of(times)));
         }
         Map<String, Part> details = new LinkedHashMap<>();
         parts.forEach((name, own) -> {

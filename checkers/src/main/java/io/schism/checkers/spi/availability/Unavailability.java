@@ -66,7 +66,7 @@ record Unavailability(
         }
 
         private static EventTimes timesOf(Map<String, EventTimes> parts, String name) {
-            return parts.computeIfAbsent(name, unused -> new EventTimes());
+            return parts.computeIfAbsent(name, _ -> new EventTimes());
         }
 
         /** Returns every series of times that this tracker records. */

@@ -65,7 +65,7 @@ public record Attempt(Operation invocation, @Nullable Operation completion, long
     /** Returns the values that a write tried to store. */
     public Stream<Object> written() {
         return invocation.f().equals("cas") && invocation.value() instanceof List<?> pair && !pair.isEmpty()
-                ? scalars(pair.get(pair.size() - 1))
+                ? scalars(pair.getLast())
                 : values(invocation);
     }
 

@@ -70,8 +70,7 @@ final class ActivityTimeline {
             lastSuccess = Math.max(lastSuccess, attempt.end());
             if (awaitingSuccess) {
                 successes.add(attempt.end());
-                awaitingSuccess =
-                        attempt.end() < nemesis.get(nemesis.size() - 1).time();
+                awaitingSuccess = attempt.end() < nemesis.getLast().time();
             }
         }
     }

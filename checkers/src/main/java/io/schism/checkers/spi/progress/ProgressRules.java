@@ -253,7 +253,7 @@ final class ProgressRules {
             return false;
         }
         long first = rejected.get(0).end;
-        long last = rejected.get(rejected.size() - 1).end;
+        long last = rejected.getLast().end;
         return rejected.get(0).nextSuccess < last
                 && (last - first >= KIND_LIMIT || recovering.uncovered(first, last) >= LIMIT);
     }

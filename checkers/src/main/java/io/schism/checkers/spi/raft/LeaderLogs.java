@@ -183,7 +183,7 @@ final class LeaderLogs {
             List<Voters> all = new ArrayList<>(settled);
             changes.forEach((entry, change) -> {
                 if (termAt(number, entry.index()) == entry.term()) {
-                    all.add(all.get(all.size() - 1).after(entry.index(), change));
+                    all.add(all.getLast().after(entry.index(), change));
                 }
             });
             return all;

@@ -67,7 +67,7 @@ final class MemberState {
     /** Notes the delivery of an append. */
     void received(RaftMessage append) {
         if (append.index() == 0 && !append.entries().isEmpty()) {
-            firstBatchEnd = append.entries().get(append.entries().size() - 1).index();
+            firstBatchEnd = append.entries().getLast().index();
         }
         appends.add(append);
     }

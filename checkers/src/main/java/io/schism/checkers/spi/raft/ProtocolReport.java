@@ -129,7 +129,7 @@ public record ProtocolReport(
 
         /** Returns when the first violation was complete, in nanoseconds since the start of the run. */
         public long time() {
-            return steps.get(steps.size() - 1).time();
+            return steps.getLast().time();
         }
 
         /** Returns the first violation as one sentence. */

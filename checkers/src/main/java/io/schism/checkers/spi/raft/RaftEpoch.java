@@ -6,6 +6,7 @@ import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
+import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Started;
@@ -72,39 +73,39 @@ final class RaftEpoch {
 
     void accept(Traced traced) {
         RaftEvent event = traced.event();
-        if (event instanceof Sent sent) {
-            MemberState sender = logs.member(sent.message().from());
-            send(
-                    sender,
-                    sent.incarnation() > 0
-                            ? traced
-                            : new Traced(
-                                    traced.position(),
-                                    new Sent(sent.time(), sent.message(), sender.incarnation, sent.original())));
-        } else if (event instanceof Delivered delivered) {
-            deliver(traced, delivered);
-        } else if (event instanceof Written write) {
-            replication.store(traced, write);
-            durability.store(logs.member(write.member()), traced, write);
-            logs.member(write.member()).disk.write(traced, write);
-        } else if (event instanceof Configured report) {
-            membership.configured(traced, report);
-        } else if (event instanceof Synced sync) {
-            logs.member(sync.member()).disk.sync(traced, sync.file());
-        } else if (event instanceof Started start) {
-            MemberState member = logs.member(start.member());
-            member.start = member.incarnation++ == 0 ? null : traced;
-            member.appends = new ReceivedAppends();
+        switch (event) {
+            case Sent sent -> {
+                MemberState sender = logs.member(sent.message().from());
+                send(
+                        sender,
+                        sent.incarnation() > 0
+                                ? traced
+                                : new Traced(
+                                        traced.position(),
+                                        new Sent(sent.time(), sent.message(), sender.incarnation, sent.original())));
+            }
+            case Delivered delivered -> deliver(traced, delivered);
+            case Written write -> {
+                replication.store(traced, write);
+                durability.store(logs.member(write.member()), traced, write);
+                logs.member(write.member()).disk.write(traced, write);
+            }
+            case Configured report -> membership.configured(traced, report);
+            case Synced sync -> logs.member(sync.member()).disk.sync(traced, sync.file());
+            case Started start -> {
+                MemberState member = logs.member(start.member());
+                member.start = member.incarnation++ == 0 ? null : traced;
+                member.appends = new ReceivedAppends();
 
-            member.disk.restart();
-
-        } else if (event instanceof PowerLost loss) {
-            MemberState member = logs.member(loss.member());
-            member.powerLoss = traced;
-            member.disk.losePower();
-
-        } else if (event instanceof DataLost loss) {
-            loseData(loss.member());
+                member.disk.restart();
+            }
+            case PowerLost loss -> {
+                MemberState member = logs.member(loss.member());
+                member.powerLoss = traced;
+                member.disk.losePower();
+            }
+            case DataLost loss -> loseData(loss.member());
+            case Bootstrapped _, Gap _ -> {}
         }
     }
 

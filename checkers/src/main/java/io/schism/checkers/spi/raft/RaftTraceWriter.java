@@ -35,37 +35,37 @@ public final class RaftTraceWriter implements AutoCloseable {
     /** Writes one line, without the fields that are 0, false or empty. */
     public void write(RaftEvent event) throws IOException {
         json.writeStartObject();
-        if (event instanceof Sent sent) {
-            message("sent", sent.message(), sent.original());
-            number("incarnation", sent.incarnation());
-        } else if (event instanceof Delivered delivered) {
-            message("delivered", delivered.message(), delivered.original());
-            if (delivered.sentTime() != delivered.time()) {
-                json.writeNumberField("sentTime", delivered.sentTime());
+        switch (event) {
+            case Sent sent -> {
+                message("sent", sent.message(), sent.original());
+                number("incarnation", sent.incarnation());
             }
-        } else if (event instanceof Written write) {
-            written(write);
-        } else if (event instanceof Configured report) {
-            local("configured", report.member());
-            number("applied", report.applied());
-            number("index", report.index());
-            names("voters", report.voters());
-            names("oldVoters", report.oldVoters());
-        } else if (event instanceof Synced sync) {
-            local("synced", sync.member());
-            number("file", sync.file());
-        } else if (event instanceof Started start) {
-            local("started", start.member());
-
-        } else if (event instanceof PowerLost loss) {
-            local("power-lost", loss.member());
-        } else if (event instanceof DataLost loss) {
-            local("data-lost", loss.member());
-        } else if (event instanceof Gap gap) {
-            json.writeStringField("event", "gap");
-            json.writeStringField("reason", gap.reason());
-        } else {
-            bootstrapped((Bootstrapped) event);
+            case Delivered delivered -> {
+                message("delivered", delivered.message(), delivered.original());
+                if (delivered.sentTime() != delivered.time()) {
+                    json.writeNumberField("sentTime", delivered.sentTime());
+                }
+            }
+            case Written write -> written(write);
+            case Configured report -> {
+                local("configured", report.member());
+                number("applied", report.applied());
+                number("index", report.index());
+                names("voters", report.voters());
+                names("oldVoters", report.oldVoters());
+            }
+            case Synced sync -> {
+                local("synced", sync.member());
+                number("file", sync.file());
+            }
+            case Started start -> local("started", start.member());
+            case PowerLost loss -> local("power-lost", loss.member());
+            case DataLost loss -> local("data-lost", loss.member());
+            case Gap gap -> {
+                json.writeStringField("event", "gap");
+                json.writeStringField("reason", gap.reason());
+            }
+            case Bootstrapped cluster -> bootstrapped(cluster);
         }
         number("time", event.time());
         json.writeEndObject();

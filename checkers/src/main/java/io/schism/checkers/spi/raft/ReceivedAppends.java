@@ -36,7 +36,7 @@ final class ReceivedAppends {
             resent.clear();
             extended.clear();
         }
-        LogEntry last = entries.get(entries.size() - 1);
+        LogEntry last = entries.getLast();
         if (last.index() > lastIndex) {
             lastIndex = last.index();
         } else {

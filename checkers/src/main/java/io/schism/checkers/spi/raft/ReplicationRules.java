@@ -233,7 +233,7 @@ final class ReplicationRules {
 
     /** Checks a snapshot that a member sends or acknowledges. Other rules trust it to hold only committed entries. */
     void snapshot(Traced sent) {
-        var unused = memberCommit(sent, sent.message().from(), sent.message().index());
+        var _ = memberCommit(sent, sent.message().from(), sent.message().index());
     }
 
     /** Checks a commit index that a member stored or reported, and returns a term that justifies it, if any. */

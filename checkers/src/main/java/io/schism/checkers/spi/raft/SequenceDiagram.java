@@ -3,8 +3,11 @@ package io.schism.checkers.spi.raft;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Configured;
+import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
+import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
@@ -37,21 +40,20 @@ public final class SequenceDiagram {
     public record Step(long time, String from, String to, String label, Optional<String> original) {
         /** Returns the step for a message, a write, a sync, a configuration, a start or a power failure. */
         public static Step of(RaftEvent event) {
-            if (event instanceof Sent sent) {
-                return message(event, "sent ", sent.message(), sent.original());
-            } else if (event instanceof Delivered delivered) {
-                return message(event, "delivered ", delivered.message(), delivered.original());
-            } else if (event instanceof Written write) {
-                return local(event, write.member(), "write " + content(write));
-            } else if (event instanceof Synced sync) {
-                return local(event, sync.member(), "last sync");
-            } else if (event instanceof Configured report) {
-                Voters voters = new Voters(0, Set.copyOf(report.voters()), Set.copyOf(report.oldVoters()));
-                return local(event, report.member(), "applied " + report.applied() + ", voters " + voters.describe());
-            } else if (event instanceof Started start) {
-                return local(event, start.member(), "restart");
-            }
-            return local(event, ((PowerLost) event).member(), "power failure");
+            return switch (event) {
+                case Sent sent -> message(event, "sent ", sent.message(), sent.original());
+                case Delivered delivered -> message(event, "delivered ", delivered.message(), delivered.original());
+                case Written write -> local(event, write.member(), "write " + content(write));
+                case Synced sync -> local(event, sync.member(), "last sync");
+                case Configured report -> {
+                    Voters voters = new Voters(0, Set.copyOf(report.voters()), Set.copyOf(report.oldVoters()));
+                    yield local(
+                            event, report.member(), "applied " + report.applied() + ", voters " + voters.describe());
+                }
+                case Started start -> local(event, start.member(), "restart");
+                case PowerLost loss -> local(event, loss.member(), "power failure");
+                case Bootstrapped _, DataLost _, Gap _ -> throw new IllegalArgumentException("no rule cites " + event);
+            };
         }
 
         private static Step local(RaftEvent event, String member, String label) {
@@ -81,7 +83,7 @@ public final class SequenceDiagram {
             if (entries.isEmpty()) {
                 return "";
             }
-            LogEntry last = entries.get(entries.size() - 1);
+            LogEntry last = entries.getLast();
             return (entries.size() == 1 ? "entry " : "entries " + entries.get(0).index() + " to ") + last.index()
                     + " of term " + last.term();
         }

@@ -134,7 +134,7 @@ public final class ReplicaConsistency implements IncrementalChecker {
             nodes.add(
                     statuses.isEmpty()
                             ? Records.toJson(polls)
-                            : Records.toJson(polls, ReplicaObservations.row(statuses.get(statuses.size() - 1))));
+                            : Records.toJson(polls, ReplicaObservations.row(statuses.getLast())));
         }
         return Map.of("nodes", nodes);
     }

@@ -54,18 +54,14 @@ record ReplicaObservations(
                     observation.occasion().requestTime(), observation.occasion().responseTime())) {
                 continue;
             }
-            if (observation instanceof Status status) {
-                statuses.computeIfAbsent(status.node(), node -> new ArrayList<>())
-                        .add(status);
-            }
-            if (observation instanceof StateHash hash) {
-                hashes.add(hash);
-            }
-            if (observation instanceof AppliedRevision appliedRevision) {
-                appliedRevisions.add(appliedRevision);
-            }
-            if (observation instanceof MemberList memberList) {
-                memberLists.add(memberList);
+            switch (observation) {
+                case Status status ->
+                    statuses.computeIfAbsent(status.node(), node -> new ArrayList<>())
+                            .add(status);
+                case StateHash hash -> hashes.add(hash);
+                case AppliedRevision appliedRevision -> appliedRevisions.add(appliedRevision);
+                case MemberList memberList -> memberLists.add(memberList);
+                case NoResponse _ -> {}
             }
         }
         return new ReplicaObservations(nodes, statuses, hashes, appliedRevisions, memberLists, noResponses, restores);

@@ -387,21 +387,29 @@ public final class Application<S> implements Serializable {
     }
 
     private Payload encode(String request, @Nullable Object message) {
-        if (message instanceof byte[] bytes) {
-            return Payload.of(bytes);
-        } else if (message instanceof CharSequence text) {
-            return Payload.utf8(text.toString());
-        } else if (message instanceof ByteBuffer buffer) {
-            byte[] bytes = new byte[buffer.remaining()];
-            buffer.duplicate().get(bytes);
-            return Payload.of(bytes);
+        switch (message) {
+            case byte[] bytes -> {
+                return Payload.of(bytes);
+            }
+            case CharSequence text -> {
+                return Payload.utf8(text.toString());
+            }
+            case ByteBuffer buffer -> {
+                byte[] bytes = new byte[buffer.remaining()];
+                buffer.duplicate().get(bytes);
+                return Payload.of(bytes);
+            }
+            default -> {
+                return Optional.ofNullable(message)
+                        .flatMap(library::encode)
+                        .map(Payload::of)
+                        .orElseThrow(() -> new UsageException("the generator of " + request + " returned "
+                                + (message == null
+                                        ? "null"
+                                        : "a " + message.getClass().getName())
+                                + "; return a byte[], a ByteBuffer or a String, or skip the request with any.assume"));
+            }
         }
-        return Optional.ofNullable(message)
-                .flatMap(library::encode)
-                .map(Payload::of)
-                .orElseThrow(() -> new UsageException("the generator of " + request + " returned "
-                        + (message == null ? "null" : "a " + message.getClass().getName())
-                        + "; return a byte[], a ByteBuffer or a String, or skip the request with any.assume"));
     }
 
     /**
@@ -417,7 +425,7 @@ public final class Application<S> implements Serializable {
     /** Returns the paths of the fields that refer to files or databases, whose content {@link #capture} leaves out. */
     Set<String> externalState(S stateMachine, Path data) {
         FieldReader reader = reader(data);
-        var unused = reader.read(call("the state function", () -> view.apply(stateMachine)));
+        var _ = reader.read(call("the state function", () -> view.apply(stateMachine)));
         return reader.external();
     }
 

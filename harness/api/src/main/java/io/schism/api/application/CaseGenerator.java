@@ -114,7 +114,7 @@ final class CaseGenerator {
     private List<String> drawKinds(List<CaseStep> prefix) {
         List<String> kinds = new ArrayList<>();
         if (!prefix.isEmpty()) {
-            kinds.add(prefix.get(prefix.size() - 1).request());
+            kinds.add(prefix.getLast().request());
             kinds.add(pick(prefix).request());
         }
         int most = Math.min(Math.min(MAX_KINDS, commands.size() + 2), MIN_COMMANDS + drawn / 8);

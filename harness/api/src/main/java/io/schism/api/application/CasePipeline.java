@@ -162,7 +162,7 @@ final class CasePipeline implements AutoCloseable {
         if (unfit.isDone()) {
             separate(unfit.join());
         } else if (waiting == null && mode == Mode.THREADS) {
-            var unused = startThreads(players);
+            var _ = startThreads(players);
         } else if (waiting == null
                 && mode == Mode.PROCESSES
                 && pending.stream().noneMatch(each -> each.collided)
@@ -282,7 +282,7 @@ final class CasePipeline implements AutoCloseable {
                         && each.outcome.join().isEmpty())
                 .forEach(this::dispatch);
         for (CasePlayer player : active) {
-            var unused = DaemonThread.start(
+            var _ = DaemonThread.start(
                     "schism-cases", () -> serve(queue, next -> player.play(next.testCase, Depth.SCREEN, excluded)));
         }
         return queue;
@@ -301,7 +301,7 @@ final class CasePipeline implements AutoCloseable {
         BlockingQueue<Optional<Pending>> queue = startThreads(players.subList(0, 1));
         CompletableFuture<String> rejected = unfit;
         for (CaseWorker worker : workers) {
-            var unused = DaemonThread.start(
+            var _ = DaemonThread.start(
                     "schism-cases",
                     () -> worker.difference(trialCase, expected)
                             .ifPresentOrElse(rejected::complete, () -> serve(queue, next -> screen(worker, next))));

@@ -112,7 +112,7 @@ final class CasePlayer implements AutoCloseable {
             for (CaseStep step : testCase.steps()) {
                 played.add(step); // stays if the state machine fails
                 Optional<CaseStep> taken = run.play(step, testCase.choices(step));
-                played.remove(played.size() - 1);
+                played.removeLast();
                 taken.ifPresent(played::add);
             }
             log = Optional.of(run.finish());
@@ -176,7 +176,7 @@ final class CasePlayer implements AutoCloseable {
                 .toList();
         StateFields state = idle.state();
         for (CaseStep step : part.steps()) {
-            var unused = run.play(step, part.choices(step));
+            var _ = run.play(step, part.choices(step));
         }
         changes.compare(0, state, idle.state());
         responses.forEach(before -> changes.compare(0, before, idle.query(before.request())));

@@ -116,7 +116,7 @@ final class Counterexamples {
         void run() {
             List<CaseStep> steps = smallest.testCase().steps();
             Depth used = depth == Depth.SCREEN && reproduces(steps, depth) ? depth : Depth.DIAGNOSE;
-            var unused = DeltaDebugging.minimal(steps, fewer -> reproduces(fewer, used));
+            var _ = DeltaDebugging.minimal(steps, fewer -> reproduces(fewer, used));
             found.put(id, smallest);
             if (!unfinished.contains(id)) {
                 // This gives related failures a short counterexample too, and this one its earliest index.

@@ -13,7 +13,7 @@ final class FieldChains {
 
     /** Returns whether any of the names denotes the last field of a chain. */
     static boolean anyMatches(Collection<String> names, List<String> chain) {
-        String last = field(chain.get(chain.size() - 1));
+        String last = field(chain.getLast());
         return names.stream().anyMatch(name -> name.endsWith(last) && matches(name, last, chain));
     }
 

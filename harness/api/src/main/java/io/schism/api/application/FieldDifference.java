@@ -37,7 +37,7 @@ public record FieldDifference(String path, String field, List<String> chain, Str
     boolean resembles(FieldDifference other) {
         return !chain.isEmpty()
                 && !other.chain.isEmpty()
-                && chain.get(chain.size() - 1).equals(other.chain.get(other.chain.size() - 1))
+                && chain.getLast().equals(other.chain.getLast())
                 && expected.equals(other.expected)
                 && actual.equals(other.actual);
     }

@@ -316,28 +316,41 @@ final class FieldReader {
 
     @SuppressWarnings("JavaUtilDate")
     private static Optional<String> plain(Object value) {
-        if (value instanceof Integer || value instanceof Long || value instanceof Boolean) {
-            return Optional.of(value.toString());
-        } else if (value instanceof CharSequence) {
-            return Optional.of("\"" + value + "\"");
-        } else if (value instanceof Enum<?> constant) {
-            return Optional.of(constant.name());
-        } else if (value instanceof byte[] bytes) {
-            return Optional.of("\"" + Payload.of(bytes) + "\"");
-        } else if (value instanceof ByteBuffer buffer) {
-            byte[] bytes = new byte[buffer.remaining()];
-            buffer.duplicate().get(bytes);
-            return plain(bytes);
-        } else if (value instanceof ByteArrayOutputStream written) {
-            return plain(written.toByteArray());
-        } else if (value instanceof Date date) {
-            return plain(Instant.ofEpochMilli(date.getTime()));
-        } else if (value instanceof Calendar calendar) {
-            return plain(calendar.toInstant());
-        } else if (value instanceof Path file && !file.isAbsolute()) {
-            return Optional.of(file.toString());
+        switch (value) {
+            case Integer _, Long _, Boolean _ -> {
+                return Optional.of(value.toString());
+            }
+            case CharSequence _ -> {
+                return Optional.of("\"" + value + "\"");
+            }
+            case Enum<?> constant -> {
+                return Optional.of(constant.name());
+            }
+            case byte[] bytes -> {
+                return Optional.of("\"" + Payload.of(bytes) + "\"");
+            }
+            case ByteBuffer buffer -> {
+                byte[] bytes = new byte[buffer.remaining()];
+                buffer.duplicate().get(bytes);
+                return plain(bytes);
+            }
+            case ByteArrayOutputStream written -> {
+                return plain(written.toByteArray());
+            }
+            case Date date -> {
+                return plain(Instant.ofEpochMilli(date.getTime()));
+            }
+            case Calendar calendar -> {
+                return plain(calendar.toInstant());
+            }
+            case Path file
+            when !file.isAbsolute() -> {
+                return Optional.of(file.toString());
+            }
+            default -> {
+                return IS_PLAIN.get(value.getClass()) ? Optional.of(value.toString()) : Optional.empty();
+            }
         }
-        return IS_PLAIN.get(value.getClass()) ? Optional.of(value.toString()) : Optional.empty();
     }
 
     private StateFields composite(Object value) throws ReflectiveOperationException {
@@ -487,7 +500,7 @@ final class FieldReader {
             if (measuring && chain.size() <= MEASURED_DEPTH && values - before > 1) {
                 sizes.merge(List.copyOf(chain), values - before, Integer::sum);
             }
-            chain.remove(chain.size() - 1);
+            chain.removeLast();
         }
     }
 

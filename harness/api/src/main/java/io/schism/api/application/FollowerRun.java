@@ -257,7 +257,7 @@ final class FollowerRun implements AutoCloseable {
         term = 0;
         enterTerm();
         if (recovered < applied) {
-            var unused = replica.apply(entries(recovered, applied), false);
+            var _ = replica.apply(entries(recovered, applied), false);
         }
         checker.counts().restarts++;
         if (restored.isPresent() && !matches(applied, replica.state())) {

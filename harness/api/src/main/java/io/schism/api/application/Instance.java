@@ -69,7 +69,7 @@ final class Instance<S> implements AutoCloseable {
     }
 
     void run(String activity, Action action) {
-        var unused = guarded(activity, () -> {
+        var _ = guarded(activity, () -> {
             action.run(replica);
             return true;
         });

@@ -129,7 +129,7 @@ final class LeaderRun {
     }
 
     private void commitLibraryEntry() {
-        var unused = commit(new CommittedEntry(term, log.lastIndex() + 1, Optional.empty()), Optional.empty());
+        var _ = commit(new CommittedEntry(term, log.lastIndex() + 1, Optional.empty()), Optional.empty());
     }
 
     /** Returns how the command was rejected, if it was. */

@@ -117,7 +117,7 @@ final class Watchdog implements AutoCloseable {
 
     /** Like {@link #call}, for a task without a result. */
     void run(Runnable task) {
-        var unused = call(Executors.callable(task, true));
+        var _ = call(Executors.callable(task, true));
     }
 
     private <T> T await(Future<T> result) throws InterruptedException, ExecutionException {

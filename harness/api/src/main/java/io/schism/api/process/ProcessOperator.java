@@ -117,7 +117,7 @@ final class ProcessOperator
         change.joins().map(NodeConfig::node).ifPresent(members::add);
         List<ProcessNode> newMembers =
                 members.stream().map(operator::site).map(run::node).toList();
-        var unused = UserCalls.call(
+        var _ = UserCalls.call(
                 () -> {
                     ((Reconfigurable) cluster).changeMembers(leader.node().name(), newMembers);
                     return true;
@@ -157,7 +157,7 @@ final class ProcessOperator
 
     @Override
     public void transferLeadership(Node to) {
-        var unused = operator.callWithQuorum("transfer leadership to " + to, TRANSFER_TIMEOUT, leader -> {
+        var _ = operator.callWithQuorum("transfer leadership to " + to, TRANSFER_TIMEOUT, leader -> {
             if (leader.node().equals(to)) {
                 throw new FaultException(to + " is already the leader");
             }

@@ -58,7 +58,7 @@ public abstract class StateMachineCluster extends ProcessCluster implements Pack
     @Override
     public boolean ready(String node) {
         try (Session session = new StateMachineClient(node, transport(socketAddress(node), READY_TIMEOUT))) {
-            var unused = session.require(Replica.class).status();
+            var _ = session.require(Replica.class).status();
             return true;
         }
     }

@@ -216,7 +216,7 @@ final class ModelClient<C> implements Client {
         /** Closes the client as soon as it is open, without waiting. */
         void close() {
             thread.shutdownNow();
-            var unused = opened.thenAccept(client -> DaemonThread.start("schism-client-closer", () -> {
+            var _ = opened.thenAccept(client -> DaemonThread.start("schism-client-closer", () -> {
                 try {
                     client.resource().close();
                 } catch (Exception e) {

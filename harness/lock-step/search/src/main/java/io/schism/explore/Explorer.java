@@ -65,7 +65,7 @@ public final class Explorer {
     private Path runs = Path.of("target", "schism");
 
     private Explorer(DatabaseProvider system) {
-        var unused = LockStep.require(system);
+        var _ = LockStep.require(system);
         this.system = system;
     }
 

@@ -155,7 +155,7 @@ final class EtcdObserver implements AutoCloseable {
     private boolean isPermitted(Function<PinnedChannel, ?> request) {
         return call(channel -> {
             try {
-                var unused = request.apply(channel);
+                var _ = request.apply(channel);
                 return true;
             } catch (StoreException e) {
                 if (Status.fromThrowable(e).getCode() != Status.Code.PERMISSION_DENIED) {
@@ -191,7 +191,7 @@ final class EtcdObserver implements AutoCloseable {
         }
         if (cancelled) {
             cancelled = false;
-            var unused = currentRevision(); // only a call renews a token that a member no longer accepts
+            var _ = currentRevision(); // only a call renews a token that a member no longer accepts
         }
         members.forEach((name, channel) -> {
             if (watched.add(name)) {
@@ -297,7 +297,7 @@ final class EtcdObserver implements AutoCloseable {
                                 .setKey(ByteString.copyFromUtf8(key))
                                 .setValue(ByteString.copyFromUtf8(value))))
                 .build();
-        var unused = call(channel -> channel.call(KVGrpc.getTxnMethod(), request));
+        var _ = call(channel -> channel.call(KVGrpc.getTxnMethod(), request));
     }
 
     /**

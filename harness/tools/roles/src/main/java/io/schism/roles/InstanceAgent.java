@@ -34,7 +34,7 @@ final class InstanceAgent implements Etcd.Instance {
             jvm.report(Kind.STARTED + " ");
             InstanceAgent self =
                     new InstanceAgent(jvm, jvm.receive(), List.of(jvm.receive().split(",")));
-            var unused = DaemonThread.start("schism-heartbeat", () -> {
+            var _ = DaemonThread.start("schism-heartbeat", () -> {
                 while (Polling.sleep(HEARTBEAT)) {
                     self.report(Kind.HEARTBEAT, "");
                 }

@@ -50,7 +50,7 @@ record LockRole<C>(
         if (onLoss != null) {
             onLoss.subscribe(client, () -> end(self, Kind.LOST, holding, ended));
         }
-        var unused = DaemonThread.start("schism-release", () -> {
+        var _ = DaemonThread.start("schism-release", () -> {
             try {
                 while (true) {
                     if (Long.parseLong(self.receive()) == acquisitions.get()) {

@@ -90,7 +90,7 @@ final class RoleInstance implements JvmProcess.Listener {
 
     /** Returns why the instance was last turned away. */
     Optional<String> refusal() {
-        var unused = isRefusedPersistently();
+        var _ = isRefusedPersistently();
         return refusal;
     }
 

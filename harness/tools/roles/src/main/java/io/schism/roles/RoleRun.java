@@ -130,7 +130,7 @@ final class RoleRun {
             result = CheckResult.unknown(TEST, "the test of the " + subject + " could not go on: " + e.getMessage());
         } finally {
             heartbeat.interrupt();
-            var unused = cluster.finish(result, notes);
+            var _ = cluster.finish(result, notes);
         }
     }
 
@@ -376,7 +376,7 @@ final class RoleRun {
             if (now() > history().deadline(since, recoveryTimeout, names().toArray(String[]::new))) {
                 RoleViolation last = left.get();
                 String message = last.message() + ", after " + Formats.duration(now() - since) + " without faults";
-                var unused = etcd.currentRevision(); // throws unless etcd is available
+                var _ = etcd.currentRevision(); // throws unless etcd is available
                 throw started
                         ? invalid(new RoleViolation(last.anomaly(), message, last.time(), last.instances()))
                         : unknown("the " + subject + " did not work before the first fault. " + message
@@ -403,7 +403,7 @@ final class RoleRun {
         Deadline end = Deadline.after(duration);
         while (!end.passed()) {
             pause();
-            var unused = check();
+            var _ = check();
         }
     }
 

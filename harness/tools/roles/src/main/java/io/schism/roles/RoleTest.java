@@ -126,7 +126,7 @@ public final class RoleTest {
     }
 
     private RunningCluster execute() {
-        var unused = ObjectLine.encode(new InstanceAgent.Main(role)); // fails before a cluster starts
+        var _ = ObjectLine.encode(new InstanceAgent.Main(role)); // fails before a cluster starts
         RunningCluster cluster = etcd.orElseGet(() -> ClusterTest.of("etcd").nodes(3))
                 .workload("none")
                 .faults()

@@ -70,7 +70,7 @@ enum Scenario {
 
     private static boolean outlastLease(
             RoleRun run, RoleInstance target, Function<ApplicationInstance, InjectedFault> fault) {
-        try (var unused = fault.apply(target.faults())) {
+        try (var _ = fault.apply(target.faults())) {
             run.holdUntilExpiry(target);
         }
         return true;
@@ -78,7 +78,7 @@ enum Scenario {
 
     private static boolean withinLease(
             RoleRun run, RoleInstance target, Function<ApplicationInstance, InjectedFault> fault) {
-        try (var unused = fault.apply(target.faults())) {
+        try (var _ = fault.apply(target.faults())) {
             run.hold(target, run.fractionOfTtl());
         }
         return true;
@@ -86,12 +86,12 @@ enum Scenario {
 
     /** Restarts the target, and interrupts its new watches before they have delivered anything. */
     private static boolean kill(RoleRun run, RoleInstance target) {
-        try (var unused = target.kill()) {
+        try (var _ = target.kill()) {
             run.hold(target, run.fractionOfTtl());
         }
         run.awaitReady();
         run.sleep(Duration.ofSeconds(1));
-        var unused = target.faults().reset();
+        var _ = target.faults().reset();
         return true;
     }
 
@@ -168,7 +168,7 @@ enum Scenario {
         }
         run.beginMemberFault(member.get());
         List<InjectedFault> refusals = new ArrayList<>();
-        try (var unused = run.cluster().pause(member.get())) {
+        try (var _ = run.cluster().pause(member.get())) {
             run.names().stream()
                     .map(name -> run.instance(name).faults())
                     .filter(instance -> !instance.connectedNodes().isEmpty())
@@ -181,7 +181,7 @@ enum Scenario {
     }
 
     private static boolean compactBehind(RoleRun run, RoleInstance target) {
-        try (var unused = target.faults().refuse()) {
+        try (var _ = target.faults().refuse()) {
             run.hold(target, run.fractionOfTtl());
             if (!run.etcd().compact()) {
                 return false;

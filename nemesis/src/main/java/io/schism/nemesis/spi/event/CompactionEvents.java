@@ -50,8 +50,7 @@ public final class CompactionEvents implements EventSource {
     @Override
     public Subscription subscribe(Trigger trigger, Controls controls, Listener listener) {
         return controls.get(CONTROL).requestCompactions(node -> {
-            var unused =
-                    listener.occurred(new Occurrence(node, node + " accepted a compaction at the latest revision"));
+            var _ = listener.occurred(new Occurrence(node, node + " accepted a compaction at the latest revision"));
         });
     }
 }

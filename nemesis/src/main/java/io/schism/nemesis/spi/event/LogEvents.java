@@ -41,7 +41,7 @@ public final class LogEvents implements EventSource {
         Pattern pattern = trigger.get(PATTERN);
         return controls.get(NodeReports.CONTROL).onLine((node, line) -> {
             if (pattern.matcher(line).find()) {
-                var unused = listener.occurred(new Occurrence(node, node + " logged a line with " + pattern));
+                var _ = listener.occurred(new Occurrence(node, node + " logged a line with " + pattern));
             }
         });
     }

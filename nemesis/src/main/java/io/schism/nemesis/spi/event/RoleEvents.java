@@ -39,7 +39,7 @@ public final class RoleEvents implements EventSource {
     public Subscription subscribe(Trigger trigger, Controls controls, Listener listener) {
         String role = trigger.get(ROLE);
         return controls.get(NodeReports.CONTROL).onRole(role, (node, term) -> {
-            var unused = listener.occurred(new Occurrence(node, node + " became " + role + " in term " + term));
+            var _ = listener.occurred(new Occurrence(node, node + " became " + role + " in term " + term));
         });
     }
 }

@@ -143,7 +143,7 @@ public final class PlanGenerator {
                 remaining.addAll(cards);
                 Collections.shuffle(remaining, random);
             }
-            return remaining.remove(remaining.size() - 1);
+            return remaining.removeLast();
         }
     }
 }

@@ -143,7 +143,7 @@ final class FaultHealer {
         }
         activeFaults.allowFor(starting.timeout().plus(fault.extraTimeout()));
         activeFaults.restarted(fault.planned().id());
-        var unused = Polling.until(
+        var _ = Polling.until(
                 Boolean::booleanValue, () -> !starting.anyOf(restarted), RETRY_INTERVAL, starting.timeout());
     }
 

@@ -128,7 +128,7 @@ final class FaultRun implements Runnable {
         } catch (FaultException e) {
             problem(Problem.Kind.NOT_INJECTED, e.getMessage());
         } finally {
-            var unused = controls.takeAssumedLeader(planned);
+            var _ = controls.takeAssumedLeader(planned);
             var unusedChoice = controls.takeChoice(planned);
             settled.countDown();
             awaitInjection();
@@ -269,7 +269,7 @@ final class FaultRun implements Runnable {
      * Faults that wait for the same election see its result in any order, and a later one could mask an earlier one.
      */
     private void awaitTurn() {
-        var unused = Polling.until(
+        var _ = Polling.until(
                 Boolean::booleanValue, () -> activeFaults.isNext(planned.id()), TURN_INTERVAL, TURN_TIMEOUT);
     }
 

@@ -122,7 +122,7 @@ public final class Nemesis implements AutoCloseable {
                         fault.at().plus(delay).minus(CATCH_UP),
                         fault.at().plus(longestDelay.apply(fault)));
                 delay = now().minus(fault.at());
-                var unused = dispatch(fault, options, obstacle);
+                var _ = dispatch(fault, options, obstacle);
             }
         });
     }

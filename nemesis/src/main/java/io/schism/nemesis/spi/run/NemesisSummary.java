@@ -118,7 +118,7 @@ public record NemesisSummary(
     /** Returns a family's maximum injection latency in milliseconds, or NaN if none of its faults was injected. */
     public double slowestMillis(String family) {
         List<Duration> times = latencies.getOrDefault(family, List.of());
-        return times.isEmpty() ? Double.NaN : times.get(times.size() - 1).toNanos() / 1e6;
+        return times.isEmpty() ? Double.NaN : times.getLast().toNanos() / 1e6;
     }
 
     /**

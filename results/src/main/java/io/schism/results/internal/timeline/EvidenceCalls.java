@@ -72,7 +72,7 @@ public final class EvidenceCalls {
         return calls.stream()
                 .filter(call -> call.outcome() == Operation.Type.OK)
                 .max(Comparator.comparingLong(RecordedCall::end))
-                .orElse(calls.get(calls.size() - 1));
+                .orElse(calls.getLast());
     }
 
     private static boolean reads(Operation invocation) {

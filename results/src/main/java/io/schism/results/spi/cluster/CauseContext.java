@@ -60,7 +60,7 @@ public record CauseContext(RunRecord run, Roles roles, ViolationCalls violation)
 
     public static String joinNames(List<String> names) {
         List<String> all = new ArrayList<>(names);
-        String last = all.remove(all.size() - 1);
+        String last = all.removeLast();
         return all.isEmpty() ? last : String.join(", ", all) + " and " + last;
     }
 }

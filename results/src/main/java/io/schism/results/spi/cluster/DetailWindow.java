@@ -74,7 +74,7 @@ public final class DetailWindow {
                 if (operation.index() - previous > WINDOW_GAP) {
                     callRanges.add(new long[] {operation.time(), operation.time()});
                 }
-                callRanges.get(callRanges.size() - 1)[1] = operation.time();
+                callRanges.getLast()[1] = operation.time();
                 previous = operation.index();
             }
         }

@@ -207,7 +207,7 @@ public record Diagram(
     private static List<long[]> union(List<long[]> windows) {
         List<long[]> union = new ArrayList<>();
         windows.stream().sorted(Comparator.comparingLong(window -> window[0])).forEach(window -> {
-            long[] last = union.isEmpty() ? null : union.get(union.size() - 1);
+            long[] last = union.isEmpty() ? null : union.getLast();
             if (last != null && window[0] <= last[1]) {
                 last[1] = Math.max(last[1], window[1]);
             } else {

@@ -81,7 +81,7 @@ public final class Roles {
             if (role == null || (to <= from && i + 1 < changes.size())) {
                 continue; // superseded by another change at the same instant
             }
-            Span last = spans.isEmpty() ? null : spans.get(spans.size() - 1);
+            Span last = spans.isEmpty() ? null : spans.getLast();
             if (last != null && last.role() == role && last.term() == change.term() && last.to() == change.since()) {
                 spans.set(spans.size() - 1, new Span(last.since(), last.from(), to, role, last.term()));
             } else {

@@ -192,9 +192,7 @@ public final class RunDiagram {
                 : "This page shows " + Formats.count(drawn.size()) + " of " + Formats.count(traffic.all())
                         + ": all from "
                         + run.info().timeFormat().moment(drawn.get(0).sent()) + " to "
-                        + run.info()
-                                .timeFormat()
-                                .moment(drawn.get(drawn.size() - 1).sent()) + "; messages.jsonl has the others. ";
+                        + run.info().timeFormat().moment(drawn.getLast().sent()) + "; messages.jsonl has the others. ";
         return "Arrows are messages between nodes, ✕ marks lost ones. " + rangeNote
                 + "Dense areas are thinned out; zoom in to see every message.";
     }

@@ -88,8 +88,7 @@ final class Writers {
             if (fields.size() == 3 && "r".equals(fields.get(0))) {
                 Object read = fields.get(2);
                 return Stream.of(new Value(
-                        fields.get(1),
-                        read instanceof List<?> list && !list.isEmpty() ? list.get(list.size() - 1) : read));
+                        fields.get(1), read instanceof List<?> list && !list.isEmpty() ? list.getLast() : read));
             }
             return Stream.of(new Value(fields.get(0), fields.get(2))); // key, mod_revision, value
         });

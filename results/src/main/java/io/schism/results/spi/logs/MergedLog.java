@@ -193,7 +193,7 @@ public final class MergedLog {
                 row.omittedBefore(),
                 Math.abs(entry.skew()) < LogEntry.MIN_SKEW ? 0 : entry.skew(),
                 withNodeNames(entry.text()),
-                templates.computeIfAbsent(entry.template(), unused -> templates.size()));
+                templates.computeIfAbsent(entry.template(), _ -> templates.size()));
     }
 
     private String withNodeNames(String text) {

@@ -63,7 +63,7 @@ public final class NodeEvents {
     }
 
     private void add(NodeEvent.Kind kind, long time) {
-        NodeEvent last = events.isEmpty() ? null : events.get(events.size() - 1);
+        NodeEvent last = events.isEmpty() ? null : events.getLast();
         if (last != null && last.kind() == kind && Math.abs(time - last.time()) < BURST_NANOS) {
             events.set(
                     events.size() - 1, new NodeEvent(last.node(), kind, last.time(), last.count() + 1, last.source()));

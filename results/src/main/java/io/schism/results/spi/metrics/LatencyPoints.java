@@ -25,7 +25,7 @@ final class LatencyPoints {
         if (calls++ % callsPerBucket == 0) {
             buckets.add(new ArrayList<>(POINTS_PER_BUCKET + 1));
         }
-        add(buckets.get(buckets.size() - 1), point);
+        add(buckets.getLast(), point);
     }
 
     /** Returns the sampled calls, in the order in which they were added. */

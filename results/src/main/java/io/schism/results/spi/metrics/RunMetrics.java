@@ -41,7 +41,7 @@ public record RunMetrics(
 
     /** Returns the combined metrics of all reads and writes. */
     public OperationMetrics all() {
-        return operations.get(operations.size() - 1);
+        return operations.getLast();
     }
 
     /** Returns the throughput: ok reads and writes per second. */

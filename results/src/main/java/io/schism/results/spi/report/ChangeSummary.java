@@ -54,7 +54,7 @@ public record ChangeSummary(
     /** Like {@link #read}, for a comparison that is at hand. */
     public static ChangeSummary of(RunInfo info, RunVerdict verdict, Path directory, ReferenceComparison comparison) {
         ReferenceComparison.Build reference = comparison.reference();
-        Optional<ChangeReport> change = RunFile.CHANGE.read(directory).filter(unused -> !reference.unchanged());
+        Optional<ChangeReport> change = RunFile.CHANGE.read(directory).filter(_ -> !reference.unchanged());
         ChangeAnswer failures = ChangeAnswer.newFailures(verdict, comparison);
         boolean endedEarly = change.isPresent()
                 && ChangeAnswer.newFailure(verdict, comparison).isPresent();

@@ -196,8 +196,8 @@ public final class Report {
         RunVerdict verdict = stored.verdict().orElseGet(() -> undecided(run));
         // What is stored does not apply if the history was checked again with another result.
         boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
-        Optional<BugLabel> bug = stored.bug().filter(unused -> invalid);
-        Optional<Failure.Card> card = stored.card().filter(unused -> invalid);
+        Optional<BugLabel> bug = stored.bug().filter(_ -> invalid);
+        Optional<Failure.Card> card = stored.card().filter(_ -> invalid);
         String heading = heading(run, verdict, evidence);
         Banner banner =
                 RunBanner.of(verdict, info.timeFormat(), heading, presentation.subject() + ", " + setup(info), bug);

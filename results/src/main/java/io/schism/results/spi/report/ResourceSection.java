@@ -37,7 +37,7 @@ record ResourceSection(List<Chart> charts, List<String> growth) {
                             line(resources, node),
                             metric.format(points.get(0).value()),
                             metric.format(peak(points).value()),
-                            metric.format(points.get(points.size() - 1).value()))));
+                            metric.format(points.getLast().value()))));
             if (!rows.isEmpty()) {
                 charts.add(new Chart(metric.name(), title(metric), rows));
             }

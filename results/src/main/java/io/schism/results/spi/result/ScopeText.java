@@ -84,7 +84,7 @@ public final class ScopeText {
         if (shown.size() < names.size()) {
             shown.add(names.size() - most + " more");
         }
-        String last = shown.remove(shown.size() - 1);
+        String last = shown.removeLast();
         return shown.isEmpty() ? last : String.join(", ", shown) + " and " + last;
     }
 

@@ -123,7 +123,7 @@ public record Resources(List<Sample> samples) {
 
     private static Optional<String> growth(Metric metric, List<Point> points) {
         long start = points.get(0).time();
-        long span = points.get(points.size() - 1).time() - start;
+        long span = points.getLast().time() - start;
         if (span < MIN_TREND_NANOS) {
             return Optional.empty();
         }

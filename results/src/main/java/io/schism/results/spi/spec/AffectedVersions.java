@@ -46,7 +46,7 @@ public record AffectedVersions(List<String> seen, List<String> fixed) {
     public String describe() {
         List<String> numbered = numbered();
         String range = numbered.size() > 1 && numbered.size() == seen.size()
-                ? numbered.get(0) + " to " + numbered.get(numbered.size() - 1)
+                ? numbered.get(0) + " to " + numbered.getLast()
                 : String.join(", ", seen);
         return (range + (fixed.isEmpty() ? "" : " before " + String.join(", ", fixed))).strip();
     }

@@ -111,7 +111,7 @@ public final class KnownBug {
 
     private static void requireDate(InputValue day) {
         try {
-            var unused = LocalDate.parse(day.text());
+            var _ = LocalDate.parse(day.text());
         } catch (DateTimeParseException e) {
             throw day.invalid("must be a date such as 2027-01-31");
         }

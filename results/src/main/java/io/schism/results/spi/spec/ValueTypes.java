@@ -247,7 +247,7 @@ final class ValueTypes {
 
         @Override
         public String read(InputValue input) {
-            var unused = input.path();
+            var _ = input.path();
             return input.text();
         }
 

@@ -52,7 +52,7 @@ final class FaultLog {
         Map<String, FaultLine> events = new HashMap<>();
         lines.forEach(line -> events.put(line.event(), line));
         // Use the last line for the name and targets: the "planned" line has only a label such as partition@one.
-        FaultLine last = lines.get(lines.size() - 1);
+        FaultLine last = lines.getLast();
         FaultLine begun = events.get("begun");
         FaultLine evidence = events.get("evidence");
         return new FaultPeriod(

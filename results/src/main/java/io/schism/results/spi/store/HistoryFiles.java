@@ -77,7 +77,7 @@ public final class HistoryFiles implements HistoryArchive {
     /** Returns the file that was written last, which does not exist if there is no history. */
     public Path newestFile() {
         List<Segment> segments = segments();
-        return segments.isEmpty() ? plain : segments.get(segments.size() - 1).file();
+        return segments.isEmpty() ? plain : segments.getLast().file();
     }
 
     /** Returns the segments in order. A short history is one segment. */

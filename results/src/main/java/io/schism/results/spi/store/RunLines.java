@@ -51,7 +51,7 @@ public final class RunLines<T> {
     /** Returns the line of {@code faults.jsonl} for an event. */
     public static Object faultLine(FaultEvent event) {
         ObjectNode line = StoredJson.tree(event);
-        var unused = FaultLine.FORMAT.bind(line); // fails if the event has a key that the format lacks
+        var _ = FaultLine.FORMAT.bind(line); // fails if the event has a key that the format lacks
         return line;
     }
 

@@ -150,7 +150,7 @@ final class MemberModel {
         if (!write.entries().isEmpty()) {
             long kept = write.entries().get(0).index() - 1;
             synced = logFile == null ? kept : Math.min(synced, kept);
-            written = write.entries().get(write.entries().size() - 1).index();
+            written = write.entries().getLast().index();
             logFile = write.file();
         }
     }

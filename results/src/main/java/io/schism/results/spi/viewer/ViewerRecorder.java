@@ -2,6 +2,7 @@ package io.schism.results.spi.viewer;
 
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
@@ -72,45 +73,56 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
         while (!aheadOfTrace.isEmpty() && aheadOfTrace.element().time() <= event.time()) {
             add(aheadOfTrace.remove());
         }
-        if (event instanceof Sent sent) {
-            if (sent.message().from().equals(sent.message().to())) {
-                return; // In lock-step, this stands for a client's read. It has no link to be drawn on.
+        switch (event) {
+            case Sent sent -> {
+                if (sent.message().from().equals(sent.message().to())) {
+                    return; // In lock-step, this stands for a client's read. It has no link to be drawn on.
+                }
+                RaftMessage message = sent.message();
+                model(message.from()).sent(message, model(message.to()));
+                inFlight.put(Flight.of(sent.time(), message), count + 1);
+                if (inFlight.size() > MAX_IN_FLIGHT) {
+                    inFlight.remove(inFlight.keySet().iterator().next());
+                }
+                add(sent.time(), "sent", message.from(), Message.of(count + 1, message, sent.original()));
             }
-            RaftMessage message = sent.message();
-            model(message.from()).sent(message, model(message.to()));
-            inFlight.put(Flight.of(sent.time(), message), count + 1);
-            if (inFlight.size() > MAX_IN_FLIGHT) {
-                inFlight.remove(inFlight.keySet().iterator().next());
+            case Delivered delivered -> {
+                RaftMessage message = delivered.message();
+                model(message.to()).delivered(message);
+                long id = Objects.requireNonNullElse(
+                        inFlight.remove(Flight.of(delivered.sentTime(), message)), count + 1);
+                add(delivered.time(), "delivered", message.to(), Message.of(id, message, delivered.original()));
             }
-            add(sent.time(), "sent", message.from(), Message.of(count + 1, message, sent.original()));
-        } else if (event instanceof Delivered delivered) {
-            RaftMessage message = delivered.message();
-            model(message.to()).delivered(message);
-            long id = Objects.requireNonNullElse(inFlight.remove(Flight.of(delivered.sentTime(), message)), count + 1);
-            add(delivered.time(), "delivered", message.to(), Message.of(id, message, delivered.original()));
-        } else if (event instanceof Written write) {
-            model(write.member()).written(write);
-            add(write.time(), "written", write.member(), null);
-        } else if (event instanceof Synced sync) {
-            model(sync.member()).synced(sync.file());
-            add(sync.time(), "synced", sync.member(), null);
-        } else if (event instanceof Started start) {
-            model(start.member()).stopped();
-            add(start.time(), "started", start.member(), null);
-        } else if (event instanceof PowerLost loss) {
-            model(loss.member()).lostPower();
-            add(loss.time(), "power-lost", loss.member(), null);
-        } else if (event instanceof DataLost loss) {
-            models.remove(loss.member());
-            add(loss.time(), "data-lost", loss.member(), null);
-        } else if (event instanceof Gap end) {
-            gap = end.reason();
-        } else if (event instanceof Bootstrapped cluster && cluster.epoch() != epoch) {
-            epoch = cluster.epoch();
-            gap = null;
-            models.clear();
-            backup.forEach(stored -> models.put(stored.name(), new MemberModel(stored)));
-            cluster.voters().forEach(this::model);
+            case Written write -> {
+                model(write.member()).written(write);
+                add(write.time(), "written", write.member(), null);
+            }
+            case Synced sync -> {
+                model(sync.member()).synced(sync.file());
+                add(sync.time(), "synced", sync.member(), null);
+            }
+            case Started start -> {
+                model(start.member()).stopped();
+                add(start.time(), "started", start.member(), null);
+            }
+            case PowerLost loss -> {
+                model(loss.member()).lostPower();
+                add(loss.time(), "power-lost", loss.member(), null);
+            }
+            case DataLost loss -> {
+                models.remove(loss.member());
+                add(loss.time(), "data-lost", loss.member(), null);
+            }
+            case Gap end -> gap = end.reason();
+            case Bootstrapped cluster
+            when cluster.epoch() != epoch -> {
+                epoch = cluster.epoch();
+                gap = null;
+                models.clear();
+                backup.forEach(stored -> models.put(stored.name(), new MemberModel(stored)));
+                cluster.voters().forEach(this::model);
+            }
+            case Bootstrapped _, Configured _ -> {}
         }
     }
 

@@ -141,7 +141,7 @@ public final class PipelineWorkload implements SessionWorkload {
                     responses.add(pipeline.send(new Append(key, String.valueOf(element))));
                 }
                 for (Supplier<StoreResponse> response : responses) {
-                    var unused = response.get();
+                    var _ = response.get();
                 }
                 return Outcome.ok(count);
             });

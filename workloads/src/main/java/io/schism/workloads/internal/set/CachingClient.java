@@ -54,7 +54,7 @@ final class CachingClient implements Client {
         return switch (invocation.f()) {
             case SetWorkload.ADD -> {
                 Object element = Objects.requireNonNull(invocation.value(), "element");
-                var unused = store.execute(new Put(PREFIX + set + "/" + element, set + "." + element));
+                var _ = store.execute(new Put(PREFIX + set + "/" + element, set + "." + element));
                 yield Outcome.ok(element);
             }
             case SetWorkload.READ -> {

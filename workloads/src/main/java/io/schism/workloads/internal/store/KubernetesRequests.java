@@ -95,7 +95,7 @@ final class KubernetesRequests {
             long revision = page.revision();
             List<Entry> all = new ArrayList<>(page.entries());
             while (page.more() && !page.entries().isEmpty()) {
-                page = page(all.get(all.size() - 1).key() + '\0', revision);
+                page = page(all.getLast().key() + '\0', revision);
                 all.addAll(page.entries());
             }
             return new GetResult(revision, all.size(), false, all);

@@ -140,7 +140,7 @@ final class StoreClient implements Client {
 
     private Outcome expectRejection(StoreRequest request, String duplicate) {
         try {
-            var unused = store.execute(request);
+            var _ = store.execute(request);
             return wrongResponse("succeeded, although it puts " + duplicate + " twice");
         } catch (StoreException e) {
             if (e.kind() != StoreException.Kind.INVALID_REQUEST) {
@@ -235,9 +235,7 @@ final class StoreClient implements Client {
             return false;
         }
         Entry first = batch.changes().get(0);
-        long last = delivered.isEmpty()
-                ? request.from()
-                : delivered.get(delivered.size() - 1).modRevision();
+        long last = delivered.isEmpty() ? request.from() : delivered.getLast().modRevision();
         return last <= first.modRevision()
                 && first.modRevision() <= covered
                 && (request.watched() == null || request.watched().delivers(first.key(), first.deleted()))

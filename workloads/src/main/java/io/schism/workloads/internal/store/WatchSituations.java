@@ -297,7 +297,7 @@ final class WatchSituations {
                             new Changes(poll.revision() + 1, false, watch.until(), node, watch.watched())));
                 }
             }
-            Result last = results.get(results.size() - 1);
+            Result last = results.getLast();
             Idle idle = polls.containsAll(open) ? before.after(last) : Idle.NONE;
             return idle.exceeds(StoreChecker.EVENT_TIMEOUT, last)
                     ? Generators.nothing()
@@ -338,7 +338,7 @@ final class WatchSituations {
         }
         return Step.sendAll(requests, results -> {
             long written = results.stream().mapToLong(Result::revision).max().orElse(0);
-            long time = results.get(results.size() - 1).time();
+            long time = results.getLast().time();
             return written <= state.written
                     ? Generators.nothing()
                     : then.apply(new State(state.start, time, written, state.writes + count));

@@ -201,7 +201,7 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
 
     private void change(Change change) {
         Duration extension = change.joins().isPresent() ? CATCH_UP_TIMEOUT : Duration.ZERO;
-        var unused = operator.callWithQuorum(change.describe(), Node.CLIENTS, timeout, extension, leader -> {
+        var _ = operator.callWithQuorum(change.describe(), Node.CLIENTS, timeout, extension, leader -> {
             // An earlier attempt may have succeeded even though its response was lost.
             if (api.isChanging(leader) || !change.isAppliedTo(listMembers(leader))) {
                 api.change(leader, change);

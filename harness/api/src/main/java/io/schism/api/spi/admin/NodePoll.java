@@ -54,7 +54,7 @@ public final class NodePoll {
         try {
             CompletionService<Optional<Map.Entry<Node, T>>> completions = new ExecutorCompletionService<>(executor);
             for (Node node : nodes) {
-                var unused = completions.submit(() -> request.apply(node).map(response -> Map.entry(node, response)));
+                var _ = completions.submit(() -> request.apply(node).map(response -> Map.entry(node, response)));
             }
             Map<Node, T> responses = new TreeMap<>(Comparator.comparingInt(nodes::indexOf));
             for (int left = nodes.size(); left > 0 && !isComplete.test(responses); left--) {

@@ -121,7 +121,7 @@ public final class Readiness {
     /** Probes a node once, and returns the error in one line; empty if the probe returned, ready or not. */
     public static Optional<String> probeError(Environment environment, Database system, Node node) {
         try {
-            var unused = system.ready(ClientContext.of(environment, node, PROBE_TIMEOUT));
+            var _ = system.ready(ClientContext.of(environment, node, PROBE_TIMEOUT));
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(describe(e));

@@ -220,7 +220,7 @@ final class AgreedLog {
             // An application may also propose commands of its own.
             if (!calls.isEmpty() && logged.size() > possible) {
                 Anomaly anomaly = possible == calls.size() ? Anomaly.WRITE_APPLIED_TWICE : Anomaly.FAILED_WRITE_APPLIED;
-                OperationPair last = calls.get(calls.size() - 1);
+                OperationPair last = calls.getLast();
                 violations.add(
                         anomaly,
                         anomaly.label() + ": the log has "
@@ -228,7 +228,7 @@ final class AgreedLog {
                                 + Formats.count(logged.size(), "time") + ", but " + Formats.count(possible, "such call")
                                 + " can have taken effect.",
                         last.operations(),
-                        new AtIndex(logged.get(logged.size() - 1)));
+                        new AtIndex(logged.getLast()));
             }
         });
     }

@@ -68,7 +68,7 @@ final class ReferenceCheck {
     /** Returns whether the reference got through the whole log. */
     boolean run(BudgetMeter meter) {
         try {
-            var unused = reference.start();
+            var _ = reference.start();
             Optional<ApplicationResponse> response = Optional.empty();
             for (CommittedEntry entry : log.entries()) {
                 meter.checkTime();

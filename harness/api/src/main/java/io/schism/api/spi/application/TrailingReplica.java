@@ -52,7 +52,7 @@ public final class TrailingReplica implements AutoCloseable {
         }
         try {
             for (CommittedEntry entry : entries) {
-                var unused = replica.apply(entry);
+                var _ = replica.apply(entry);
             }
             return draw(names, seed).map(request -> new ApplicationCall(route, request));
         } catch (ReferenceReplica.Stopped e) {

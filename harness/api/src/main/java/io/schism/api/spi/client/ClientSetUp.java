@@ -33,7 +33,7 @@ public final class ClientSetUp {
      */
     public static void run(Step step, List<Node> nodes, Node leader, Duration timeout) {
         try {
-            var unused = UserCalls.call(
+            var _ = UserCalls.call(
                     () -> untilAccepted(step, nodes, leader, timeout), timeout.plus(timeout.dividedBy(10)));
         } catch (StoreException e) {
             if (Thread.currentThread().isInterrupted()) {

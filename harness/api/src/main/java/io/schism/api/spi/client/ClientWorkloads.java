@@ -80,7 +80,7 @@ public record ClientWorkloads(Set<Class<?>> capabilities, Guarantees guarantees)
             throw new UsageException("the declared workload (" + name + ") is not one that this client can run"
                     + Spelling.hint(name, supported.keySet()));
         }
-        var unused = checkerOptions(workload, Map.of());
+        var _ = checkerOptions(workload, Map.of());
         return workload;
     }
 
@@ -118,7 +118,7 @@ public record ClientWorkloads(Set<Class<?>> capabilities, Guarantees guarantees)
                 throw new UsageException(
                         "workload (" + workload.name() + ") has no choice of guarantees; omit " + guarantee.get());
             }
-            var unused = workload.checkers(options);
+            var _ = workload.checkers(options);
         }
         return options;
     }

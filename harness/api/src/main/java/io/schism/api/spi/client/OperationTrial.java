@@ -334,7 +334,7 @@ public final class OperationTrial {
     private Client client(int node) {
         SessionFactory sessions = ClientContext.sessions(system, environment, workload.name(), callTimeout);
         return clients.computeIfAbsent(
-                node, unused -> UserCalls.call(() -> workload.open(sessions, node), callTimeout.plus(CALL_GRACE)));
+                node, _ -> UserCalls.call(() -> workload.open(sessions, node), callTimeout.plus(CALL_GRACE)));
     }
 
     private Outcome invoke(Client client, Operation invocation) {

@@ -25,7 +25,7 @@ record FailureChecks(Probe probe) {
         StoreException failure;
         try (Session session = probe.connect(node)) {
             Register register = Register.of(session, probe);
-            var unused = tryWrite(register, probe.newKey()); // establishes the connection
+            var _ = tryWrite(register, probe.newKey()); // establishes the connection
             processes().pause(node);
             try {
                 failure = tryWrite(register, key).orElseThrow(() -> notPinned(node, "paused"));
@@ -47,7 +47,7 @@ record FailureChecks(Probe probe) {
         Node node = probe.writableNode();
         try (Session session = probe.connect(node)) {
             Register register = Register.of(session, probe);
-            var unused = tryWrite(register, probe.newKey());
+            var _ = tryWrite(register, probe.newKey());
             processes().kill(node);
             try {
                 if (probe.bounded(
@@ -69,7 +69,7 @@ record FailureChecks(Probe probe) {
 
     /** Waits until the old session does as well as a new one. Both may be rejected, if the node is now a follower. */
     private void awaitReconnection(Node node, Register old) {
-        var unused = probe.retry("using an old session after the restart of " + node, () -> {
+        var _ = probe.retry("using an old session after the restart of " + node, () -> {
             Optional<StoreException> failure = tryWrite(old, probe.newKey());
             if (failure.isEmpty()) {
                 return true;
@@ -102,7 +102,7 @@ record FailureChecks(Probe probe) {
         try (Session session = probe.connect(node);
                 ActiveLinkImpairment partition = network.impair(drop, links)) {
             Register register = Register.of(session, probe);
-            var unused = probe.retry("blocking the peer traffic of " + node, () -> {
+            var _ = probe.retry("blocking the peer traffic of " + node, () -> {
                 var unusedOutcome = tryWrite(register, probe.newKey());
                 if (partition.affected() == 0) {
                     throw new StoreException(
@@ -124,7 +124,7 @@ record FailureChecks(Probe probe) {
     private void requireNoBypass(Tappable environment) {
         for (Node node : probe.nodes()) {
             try (Session session = probe.connect(node)) {
-                var unused = tryWrite(Register.of(session, probe), probe.newKey());
+                var _ = tryWrite(Register.of(session, probe), probe.newKey());
                 environment.bypasses().stream().findFirst().ifPresent(bypass -> {
                     throw CheckEnded.failed("a partition cannot block all traffic: " + bypass.message());
                 });
@@ -142,7 +142,7 @@ record FailureChecks(Probe probe) {
         probe.awaitReady();
         probe.onWritableNode(
                 "a read after the restart",
-                (session, unused) -> probe.awaitVisible(
+                (session, _) -> probe.awaitVisible(
                         "a read after all nodes were killed and restarted",
                         () -> series.get(0).apply(Register.of(session, probe)),
                         "keep the log in the node's data directory, or avoid faults that stop all nodes"));

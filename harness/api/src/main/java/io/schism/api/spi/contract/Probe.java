@@ -67,7 +67,7 @@ final class Probe {
     }
 
     void awaitReady() {
-        var unused = Readiness.await(contract.environment(), contract.database(), contract.readyTimeout());
+        var _ = Readiness.await(contract.environment(), contract.database(), contract.readyTimeout());
     }
 
     ClientContext context(Node node) {
@@ -122,7 +122,7 @@ final class Probe {
 
     /** Runs the steps with a new key on a node that accepts writes, and starts over if a call fails. */
     void onWritableNode(String what, Steps steps) {
-        var unused = retry(what, () -> {
+        var _ = retry(what, () -> {
             try (Session session = connect(writableNode())) {
                 return bounded(what, contract.readyTimeout().plus(GRACE), () -> {
                     steps.run(session, newKey());

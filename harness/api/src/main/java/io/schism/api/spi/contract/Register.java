@@ -76,7 +76,7 @@ interface Register {
 
         @Override
         public void write(String key, long value) {
-            var unused = calls.invoke("add", key, value);
+            var _ = calls.invoke("add", key, value);
         }
 
         @Override
@@ -114,7 +114,7 @@ interface Register {
 
         @Override
         public void write(String key, long value) {
-            var unused = isSet
+            var _ = isSet
                     ? calls.invoke("add", key, value)
                     : calls.invoke("txn", List.of(List.of("append", key, value)));
         }
@@ -134,7 +134,7 @@ interface Register {
 
         @Override
         public void write(String key, long value) {
-            var unused = probe.bounded("a write", () -> store.put(key, Long.toString(value)));
+            var _ = probe.bounded("a write", () -> store.put(key, Long.toString(value)));
         }
 
         @Override
@@ -154,7 +154,7 @@ interface Register {
 
         @Override
         public void write(String key, long value) {
-            var unused = invoke("write", key, value);
+            var _ = invoke("write", key, value);
         }
 
         @Override

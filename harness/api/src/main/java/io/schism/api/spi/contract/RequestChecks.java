@@ -122,7 +122,7 @@ record RequestChecks(Probe probe) {
     private void awaitVisible(String key, Node writer, Node reader) {
         try (Session session = probe.connect(reader)) {
             Register register = Register.of(session, probe);
-            var unused = probe.retry("reading on " + reader + " what was written on " + writer, () -> {
+            var _ = probe.retry("reading on " + reader + " what was written on " + writer, () -> {
                 try {
                     if (register.read(key).isPresent()) {
                         return true;
@@ -143,7 +143,7 @@ record RequestChecks(Probe probe) {
 
     /** Fails if a write that was reported as a definite failure has taken effect. */
     static void requireAbsent(Probe probe, String key, String write) {
-        probe.onWritableNode("a read", (session, unused) -> {
+        probe.onWritableNode("a read", (session, _) -> {
             if (Register.of(session, probe).read(key).isPresent()) {
                 throw CheckEnded.failed(write + " was reported as a definite failure, but took effect, so a correct"
                         + " system would be invalid; report a timeout or a lost connection as indeterminate");

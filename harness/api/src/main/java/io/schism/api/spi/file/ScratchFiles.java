@@ -57,7 +57,7 @@ public final class ScratchFiles {
             return directory(kind);
         }
         // Orphans take up memory, so do not leave them to the user.
-        var unused = removeOrphans(MEMORY);
+        var _ = removeOrphans(MEMORY);
         return directory(MEMORY, kind);
     }
 
@@ -77,7 +77,7 @@ public final class ScratchFiles {
         Optional<TemporaryDirectory> directory = TemporaryDirectory.around(created);
         if (directory.isPresent()
                 && DirectoryTree.entries(directory.get().content()).isEmpty()) {
-            var unused = directory.get().delete();
+            var _ = directory.get().delete();
         }
     }
 

@@ -142,7 +142,6 @@ public final class ChildJvm {
         List<ProcessHandle> children = process.descendants().toList();
         process.toHandle().destroyForcibly(); // unlike Process.destroyForcibly, this leaves its output readable
         children.forEach(ProcessHandle::destroyForcibly);
-        var unused =
-                Polling.until(alive -> !alive, () -> process.isAlive() || reader.isAlive(), POLL_INTERVAL, TIMEOUT);
+        var _ = Polling.until(alive -> !alive, () -> process.isAlive() || reader.isAlive(), POLL_INTERVAL, TIMEOUT);
     }
 }

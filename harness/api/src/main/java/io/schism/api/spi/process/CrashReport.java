@@ -139,7 +139,10 @@ public record CrashReport(Severity severity, String message, String frame, List<
                 .map(Texts::blankControls)
                 .toList();
         return new CrashReport(
-                severity, Texts.blankControls(Texts.fit(message, MAX_MESSAGE_LENGTH)), frame(log.subList(index + 1, end)), lines);
+                severity,
+                Texts.blankControls(Texts.fit(message, MAX_MESSAGE_LENGTH)),
+                frame(log.subList(index + 1, end)),
+                lines);
     }
 
     private static String frame(List<String> trace) {

@@ -65,7 +65,7 @@ public final class TcpRelay implements AutoCloseable {
      */
     public InetSocketAddress listen(InetSocketAddress address, Dialer dialer) throws IOException {
         ServerSocket listener = track(new ServerSocket(address.getPort(), BACKLOG, address.getAddress()));
-        var unused = DaemonThread.start(threadName, () -> accept(listener, dialer));
+        var _ = DaemonThread.start(threadName, () -> accept(listener, dialer));
         return new InetSocketAddress(address.getAddress(), listener.getLocalPort());
     }
 
@@ -129,7 +129,7 @@ public final class TcpRelay implements AutoCloseable {
                     }
                     clients.add(client);
                 }
-                var unused = DaemonThread.start(threadName, () -> relay(client, dialer));
+                var _ = DaemonThread.start(threadName, () -> relay(client, dialer));
             } catch (IOException e) {
                 Polling.sleep(Duration.ofMillis(10)); // closed, or out of file descriptors
             }

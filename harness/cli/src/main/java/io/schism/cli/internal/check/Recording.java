@@ -64,7 +64,7 @@ interface Recording {
 
         @Override
         public void forEachWhile(Predicate<Operation> consumer) {
-            var unused = recorded.history().operations().stream().allMatch(consumer);
+            var _ = recorded.history().operations().stream().allMatch(consumer);
         }
 
         @Override

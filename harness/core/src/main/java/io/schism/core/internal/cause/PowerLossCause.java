@@ -58,7 +58,7 @@ final class PowerLossCause {
                 .sorted()
                 .toList();
         long first = responseTimes.get(0);
-        long last = responseTimes.get(responseTimes.size() - 1);
+        long last = responseTimes.getLast();
         return powerFailures()
                 .filter(fault -> first <= fault.start() && last >= fault.start())
                 .findFirst()

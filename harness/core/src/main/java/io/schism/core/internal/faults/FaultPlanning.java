@@ -263,7 +263,7 @@ public final class FaultPlanning {
     /** Reports the first failover of the run if it takes longer than a fault would have waited for it. */
     public void reportSlowFailover(Controls controls, Consumer<String> progress) {
         Duration assumed = controls.leaderTimeout();
-        var unused = reportedLeader.firstFailover().thenAccept(failover -> {
+        var _ = reportedLeader.firstFailover().thenAccept(failover -> {
             if (failover.compareTo(assumed) > 0) {
                 progress.accept("the first failover took " + Formats.duration(failover.toNanos()) + ", so faults wait "
                         + Formats.duration(controls.leaderTimeout().toNanos()) + " for a leader");

@@ -187,7 +187,7 @@ final class RandomFaults implements FaultSource {
             return reasons.get(0);
         }
         try {
-            var unused = available(selecting(List.of(item)), controls);
+            var _ = available(selecting(List.of(item)), controls);
             return Optional.empty();
         } catch (UsageException e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -88,7 +88,7 @@ public final class IdleControl {
 
     /** Waits briefly for the calls in flight. Some, such as those for a lock, wait for a client that is paused. */
     void drain() {
-        var unused = Polling.until(
+        var _ = Polling.until(
                 pending -> pending == 0, run().pendingCalls()::getAsLong, Duration.ofMillis(20), DRAIN_TIMEOUT);
     }
 

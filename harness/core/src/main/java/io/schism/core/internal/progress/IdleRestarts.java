@@ -105,8 +105,7 @@ final class IdleRestarts implements Fault {
         List<String> done = List.copyOf(rounds);
         return new Verification(
                 !done.isEmpty(),
-                Formats.count(done.size(), "round")
-                        + (done.isEmpty() ? "" : ", the last with " + done.get(done.size() - 1)),
+                Formats.count(done.size(), "round") + (done.isEmpty() ? "" : ", the last with " + done.getLast()),
                 Map.of("rounds", done));
     }
 

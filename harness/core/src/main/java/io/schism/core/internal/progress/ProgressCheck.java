@@ -89,7 +89,7 @@ public final class ProgressCheck {
 
     /** Waits until each replica that responds and is behind has applied something. Clients may be writing. */
     public void awaitAdvance(BooleanSupplier cancelled) {
-        var unused = await(false, Map.of(), cancelled);
+        var _ = await(false, Map.of(), cancelled);
     }
 
     /**

@@ -90,7 +90,7 @@ public final class ServingCheck {
                 recovery.undecided(SIGNATURE, symptom(suspect), "neither did any other node");
             } else {
                 serving.checked();
-                var unused = recovery.stalled(List.of(new Node(node)), SIGNATURE, symptom(continued.get()), waited);
+                var _ = recovery.stalled(List.of(new Node(node)), SIGNATURE, symptom(continued.get()), waited);
             }
         }
     }

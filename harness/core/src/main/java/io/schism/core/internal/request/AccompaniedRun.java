@@ -74,7 +74,7 @@ public final class AccompaniedRun {
 
     /** Starts the run, and returns its cluster once that is ready. Throws what {@link TestRun#execute} throws. */
     public LiveCluster start() {
-        var unused = DaemonThread.start("schism-run", () -> {
+        var _ = DaemonThread.start("schism-run", () -> {
             try {
                 RunOutcome outcome = run.execute();
                 ended.complete(outcome);
@@ -124,7 +124,7 @@ public final class AccompaniedRun {
      * @param provoke gives the fault something to affect; called repeatedly once it has begun
      */
     public void awaitVerified(int fault, Runnable provoke, Duration timeout) {
-        var unused = Polling.until(
+        var _ = Polling.until(
                 done -> done,
                 () -> {
                     events(fault, FaultEvent.Begun.class).forEach(begun -> provoke.run());

@@ -81,7 +81,7 @@ public final class InstanceLinks implements AutoCloseable {
 
     /** Returns a second address of a node, with the same faults, that leads through a port of a grant. */
     public synchronized InetSocketAddress through(ClientAccess.Grant grant, String node, InetSocketAddress address) {
-        var unused = to(node, address);
+        var _ = to(node, address);
         Link link = Objects.requireNonNull(links.get(node));
         return link.listen(grant.open(address, link::forwarded));
     }

@@ -128,7 +128,7 @@ public final class RecoveryCheck {
                 + Formats.duration(waited.toNanos()) + " after the other faults had ended, so \""
                 + unhealed.get(0).name() + "\" could not be healed";
         Optional<String> doubt = doubt(others, waited).or(() -> supervisor.load.starvation(start, now));
-        var unused = record(others, CLUSTER_NOT_READY, message, doubt);
+        var _ = record(others, CLUSTER_NOT_READY, message, doubt);
     }
 
     /** Returns whether these nodes are a running majority, and every member that a fault has added responds too. */
@@ -251,7 +251,7 @@ public final class RecoveryCheck {
     public void restartPossiblyHalted() {
         for (Node node : environment.nodes()) {
             if (!supervisor.exemptions.exposed(node)) {
-                var unused = restartIfExempt(node, "may have stopped replicating");
+                var _ = restartIfExempt(node, "may have stopped replicating");
             }
         }
     }
@@ -333,7 +333,7 @@ public final class RecoveryCheck {
      * @param ready whether they serve reads
      */
     public void stuck(List<Node> nodes, List<Node> needed, boolean ready) {
-        var unused = ready
+        var _ = ready
                 ? stalled(
                         nodes,
                         needed,

@@ -184,13 +184,13 @@ final class CommandParser {
 
     /** Returns whether the words before a command are a prompt, or the columns of {@code ps} or {@code pgrep}. */
     private static boolean isListing(List<String> before) {
-        return before.get(before.size() - 1).matches("[\\d-]+:[\\d:.]+|.*[$#]")
+        return before.getLast().matches("[\\d-]+:[\\d:.]+|.*[$#]")
                 || (before.size() == 1 && before.get(0).matches("\\d+"));
     }
 
     /** Returns the image among the words of {@code docker run}, which end with the image or the executable. */
     private String imageIn(List<String> words) {
-        String last = words.get(words.size() - 1);
+        String last = words.getLast();
         String previous = words.get(words.size() - 2);
         boolean executable = last.startsWith("/")
                 || (last.equals(program) && previous.matches("[^-/=][^=]*" + program + "[^=/]*|\\$.*"));

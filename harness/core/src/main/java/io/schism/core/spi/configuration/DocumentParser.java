@@ -278,7 +278,7 @@ final class DocumentParser {
             section.ofChart = chart && topLevel;
             commands.readFlags(command, section);
         } else {
-            if (own && command.get(command.size() - 1).matches("\\S*\\.sh")) {
+            if (own && command.getLast().matches("\\S*\\.sh")) {
                 section.kind = Kind.SERVER;
             }
             commands.run(command, section);

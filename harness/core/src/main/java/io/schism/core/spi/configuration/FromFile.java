@@ -145,7 +145,7 @@ public final class FromFile {
             }
         }
         if (!refusals.isEmpty()) {
-            throw refusals.get(refusals.size() - 1);
+            throw refusals.getLast();
         }
         throw new UsageException(
                 names.isEmpty()

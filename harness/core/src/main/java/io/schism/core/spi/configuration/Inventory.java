@@ -140,7 +140,7 @@ final class Inventory {
         Set<String> found = new LinkedHashSet<>(List.of(group));
         List<String> pending = new ArrayList<>(found);
         while (!pending.isEmpty()) {
-            group(pending.remove(pending.size() - 1)).children.stream()
+            group(pending.removeLast()).children.stream()
                     .filter(child -> groups.containsKey(child) && found.add(child))
                     .forEach(pending::add);
         }

@@ -95,7 +95,7 @@ final class ContractRun {
             keepLogs = !report.passed();
             return report;
         } finally {
-            var unused = Lifecycle.of(system).finish();
+            var _ = Lifecycle.of(system).finish();
             if (keepLogs) {
                 progress.accept("the node logs are in " + directory.resolve("nodes"));
             } else {

@@ -209,7 +209,7 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
 
     /** Calls a listener, on any thread, as soon as the file can no longer be written. */
     public void onWriteFailure(Consumer<String> listener) {
-        var unused = writeFailure.thenAccept(listener);
+        var _ = writeFailure.thenAccept(listener);
     }
 
     /** Returns why the file lacks the end of the history, if writing it has failed. */

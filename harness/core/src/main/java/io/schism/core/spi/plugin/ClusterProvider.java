@@ -117,7 +117,7 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
         cluster.unsupportedReason().ifPresent(reason -> {
             throw new EnvironmentException(name + " cannot run here: " + reason);
         });
-        var unused = Settings.of(parameters(), options.settings()); // rejects an unknown --set
+        var _ = Settings.of(parameters(), options.settings()); // rejects an unknown --set
         return cluster instanceof ElectionTimeout stated ? new TimedClients(stated) : new Clients();
     }
 

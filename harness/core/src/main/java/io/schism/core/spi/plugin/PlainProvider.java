@@ -26,7 +26,7 @@ public record PlainProvider(String name, Set<Class<?>> capabilities, Supplier<? 
 
     @Override
     public Database create(SystemOptions options) {
-        var unused = Settings.of(parameters(), options.settings()); // rejects every --set
+        var _ = Settings.of(parameters(), options.settings()); // rejects every --set
         return databases.get();
     }
 

@@ -47,7 +47,7 @@ final class UserPlugins {
                                 + " a no-argument constructor that extends ProcessCluster or implements Database,"
                                 + " or a field of type Application or ModelWorkload");
             }
-            var unused = plugins.faults(); // rejects duplicate names
+            var _ = plugins.faults(); // rejects duplicate names
             return plugins;
         } catch (ServiceConfigurationError | LinkageError e) {
             String problem = Linkage.explain(e, classes)

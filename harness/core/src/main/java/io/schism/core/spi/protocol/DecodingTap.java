@@ -192,7 +192,7 @@ final class DecodingTap implements Tappable.Tap {
                         gate.decide(direction.link(), message.sent()),
                         (first, next) -> first == Fate.DROP ? first : next);
             }
-            var unused = fate.exceptionally(failure -> Fate.DELIVER).thenAccept(pending::settle);
+            var _ = fate.exceptionally(failure -> Fate.DELIVER).thenAccept(pending::settle);
         }
 
         @Override

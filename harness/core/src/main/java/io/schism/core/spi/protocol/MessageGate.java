@@ -116,7 +116,7 @@ public final class MessageGate implements MessageControl {
     private void hold(Hold hold) {
         long id = hold.message().id();
         holds.put(id, hold);
-        var unused = hold.fate().whenComplete((fate, failure) -> holds.remove(id));
+        var _ = hold.fate().whenComplete((fate, failure) -> holds.remove(id));
         // An interceptor that was closed meanwhile has missed this hold.
         if (!interceptors.containsKey(hold.interceptor())) {
             hold.fate().complete(Fate.DELIVER);

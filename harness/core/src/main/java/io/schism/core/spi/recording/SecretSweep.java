@@ -51,8 +51,7 @@ public final class SecretSweep implements AutoCloseable {
      */
     public static SecretSweep start(Path run, Consumer<String> warnings) {
         SecretSweep sweep = new SecretSweep(run, warnings);
-        var unused =
-                sweep.timer.scheduleWithFixedDelay(sweep::catchUp, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = sweep.timer.scheduleWithFixedDelay(sweep::catchUp, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
         return sweep;
     }
 

@@ -68,7 +68,7 @@ final class ClientLoad {
         this.options = RunFacts.workload(configuration, run.system());
         this.finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
         // Fail early if the workload rejects these options.
-        var unused = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
+        var _ = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
     }
 
     int concurrency() {

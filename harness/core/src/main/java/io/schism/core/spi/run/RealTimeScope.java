@@ -86,14 +86,16 @@ final class RealTimeScope {
 
     /** Records what the faults were to exercise, and have not. Call this after {@link #healed}. */
     void missed(Missing missing) {
-        if (missing instanceof Missing.Named named) {
-            // Faults of the same family that the user did not ask for, such as background lag, are no substitute.
-            items.removeIf(item -> item.kind() == Kind.FAULT && item.id().equals(named.name()));
-            items.add(ScopeItem.leftOut(Kind.FAULT, named.name(), Cause.NOT_REACHED, named.reason())
-                    .requested());
-        } else if (missing instanceof Missing.Any any) {
-            items.add(ScopeItem.leftOut(Kind.WORK, any.noun(), Cause.NOT_REACHED, any.reason())
-                    .requested());
+        switch (missing) {
+            case Missing.Named named -> {
+                // Faults of the same family that the user did not ask for, such as background lag, are no substitute.
+                items.removeIf(item -> item.kind() == Kind.FAULT && item.id().equals(named.name()));
+                items.add(ScopeItem.leftOut(Kind.FAULT, named.name(), Cause.NOT_REACHED, named.reason())
+                        .requested());
+            }
+            case Missing.Any any ->
+                items.add(ScopeItem.leftOut(Kind.WORK, any.noun(), Cause.NOT_REACHED, any.reason())
+                        .requested());
         }
     }
 

@@ -268,7 +268,7 @@ final class RunRecovery implements RecoveryCheck.Run {
         }
         String attempts = " (the last of " + Formats.count(outage.get().failures(), "attempt") + " "
                 + outage.get().lastError() + ")";
-        var unused = check.stalled(nodes.stream().map(Node::new).toList(), symptom, symptom + attempts, waited);
+        var _ = check.stalled(nodes.stream().map(Node::new).toList(), symptom, symptom + attempts, waited);
     }
 
     /** A stop request during the recovery does not lift the demand: it makes a stall inconclusive. */

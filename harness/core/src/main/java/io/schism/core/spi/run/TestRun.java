@@ -245,7 +245,7 @@ public final class TestRun {
 
     private void stopAt(InputRefused refusal) {
         if (firstRefusal.compareAndSet(null, refusal)) {
-            var unused = load.stop();
+            var _ = load.stop();
         }
     }
 

@@ -123,6 +123,6 @@ public final class TrialSeries<T> {
 
     /** Returns the latest trial, of which there must be one. */
     public T last() {
-        return trials.get(trials.size() - 1);
+        return trials.getLast();
     }
 }

@@ -48,19 +48,17 @@ public final class StatusRule {
      * @param inBaseline whether an entry of the baseline covers the failure, within all of its bounds
      */
     public static Status of(boolean inBaseline, ReferenceEvidence comparison) {
-        if (comparison instanceof ReferenceEvidence.Regression) {
-            return Status.NEW;
-        }
-        if (inBaseline) {
-            return Status.ACCEPTED;
-        }
-        if (comparison instanceof ReferenceEvidence.Unattributed) {
-            return Status.UNDECIDED;
-        }
-        if (comparison instanceof ReferenceEvidence.Sampled trials) {
-            return remembered(trials.deciding());
-        }
-        return comparison instanceof ReferenceEvidence.NoReference ? Status.NEW : Status.OLD;
+        return switch (comparison) {
+            case ReferenceEvidence.Regression _ -> Status.NEW;
+            case ReferenceEvidence _ when inBaseline -> Status.ACCEPTED;
+            case ReferenceEvidence.NoReference _ -> Status.NEW;
+            case ReferenceEvidence.Unattributed _ -> Status.UNDECIDED;
+            case ReferenceEvidence.Sampled trials -> remembered(trials.deciding());
+            case ReferenceEvidence.SameBuild _,
+                    ReferenceEvidence.KnownInReference _,
+                    ReferenceEvidence.OfLibrary _,
+                    ReferenceEvidence.Reproduced _ -> Status.OLD;
+        };
     }
 
     /** Returns the status of a failure that no baseline covers. */

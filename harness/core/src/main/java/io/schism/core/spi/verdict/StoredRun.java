@@ -173,8 +173,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
             Optional<Cause> cause = system.flatMap(provider -> Causes.ofFirst(run.record(), KnownBugs.of(provider)));
             RunVerdict verdict = new RunVerdict(
                     result.get(), failures, decisions, directory.readBugLabel(), cause, run.failedFast());
-            var unused =
-                    run.store(directory, verdict, new ArrayList<>(run.record().notes()));
+            var _ = run.store(directory, verdict, new ArrayList<>(run.record().notes()));
         }
     }
 

@@ -66,7 +66,7 @@ final class AgentContainer implements AutoCloseable {
         channel = new AgentChannel(streams.stdout(), streams.stdin(), "Schism's agent on the container engine");
         control = channel.remote(AgentControl.class, CALL_TIMEOUT);
         trace = new TraceReceiver(channel::post, this::catchUp);
-        var unused = DaemonThread.start("schism-agent", () -> {
+        var _ = DaemonThread.start("schism-agent", () -> {
             try {
                 channel.serve(AgentControl.Listeners.class, new Callbacks(), trace);
             } finally {

@@ -296,7 +296,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         }
         sidecars.put(node, sidecar(node).withContainer(id));
         watchdog.guard(id, nodes().contains(node), config);
-        var unused = DockerCleanup.borrow(client, run, id);
+        var _ = DockerCleanup.borrow(client, run, id);
         RestartPolicy policy = config.getRestartPolicy();
         if (policy != null && !Set.of("", "no").contains(policy.getName())) {
             suspendedPolicies.put(id, policy);
@@ -401,7 +401,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
             if (down.remove(node) && held.contains(node) && port.isPresent()) {
                 Object start = new Object();
                 starting.put(node, start);
-                var unused = DaemonThread.start(
+                var _ = DaemonThread.start(
                         "schism-route-" + node, () -> routeOnceListening(node, port.getAsInt(), start));
             } else {
                 route(node);
@@ -416,7 +416,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     private void routeOnceListening(Node node, int port, Object start) {
         Sidecar holder = sidecar(node);
         try {
-            var unused = Polling.until(
+            var _ = Polling.until(
                     done -> done,
                     () -> !start.equals(starting.get(node))
                             || accepts(holder, holder.addresses().get(0), port),

@@ -56,7 +56,7 @@ final class ComposeIsolation {
                 obstacles.add("mounts " + source + " (which contains the engine's socket)");
             }
         }
-        service.path("networks").forEachEntry((key, unused) -> {
+        service.path("networks").forEachEntry((key, _) -> {
             JsonNode network = model.root().path("networks").path(key);
             if (network.path("driver").asText().endsWith("vlan")
                     && !network.path("ipam").isEmpty()) {

@@ -70,7 +70,7 @@ record ComposeNetworks(ComposeModel model, List<String> notes) {
                     "cannot choose a subnet for the static addresses in network " + name + "; give it one with ipam");
             long shift = free.orElseThrow().first - wanted.first;
             if (shift != 0) {
-                var unused = move(root.path("services"), wanted, shift);
+                var _ = move(root.path("services"), wanted, shift);
                 notes.add("the addresses in network " + name + " move from " + wanted + ", which is in use, to "
                         + free.orElseThrow() + "; mounted files and certificates keep the old ones");
             }

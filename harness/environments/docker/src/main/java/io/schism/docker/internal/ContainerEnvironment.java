@@ -388,7 +388,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
 
     @Override
     public void onLoss(Runnable listener) {
-        var unused = lost.thenRun(listener);
+        var _ = lost.thenRun(listener);
     }
 
     /** Ends the run after the exit of a sidecar, which only sleeps and never exits on its own. */

@@ -194,7 +194,7 @@ final class ContainerProvisioning implements Provisioning {
     @Override
     public void put(Node node, Path file, String directory, String name) {
         String to = ContainerFactory.DATA + "/" + directory;
-        var unused = runOnData(node, "mkdir " + to + " && cp /" + file.getFileName() + " " + to + "/" + name, file);
+        var _ = runOnData(node, "mkdir " + to + " && cp /" + file.getFileName() + " " + to + "/" + name, file);
     }
 
     @Override
@@ -231,7 +231,7 @@ final class ContainerProvisioning implements Provisioning {
                     "the nodes run an image, so they cannot change to a program; name another image as the target");
         }
         try {
-            var unused = options.images().get().apply(program);
+            var _ = options.images().get().apply(program);
             return Optional.empty();
         } catch (EnvironmentException e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -91,7 +91,7 @@ final class DiskMounts {
         // A node cannot die while its file operation is held, so the disk must learn that it is being killed.
         if (diskFaults && !watching) {
             HostConfig watcher = isolated().withBinds(sockets(AccessMode.ro));
-            var unused = helpers.agent(
+            var _ = helpers.agent(
                     image, watcher, NOBODY, programs.command(KillWatcher.class, List.of(AgentControl.SOCKETS)));
             watching = true;
         }

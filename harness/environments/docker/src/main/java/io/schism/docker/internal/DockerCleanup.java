@@ -83,7 +83,7 @@ public final class DockerCleanup {
 
     /** Removes the resources that this process created for a run. */
     void removeOwn(String run) {
-        var unused = remove(Optional.of(run), Resource::isOwn, resource -> true);
+        var _ = remove(Optional.of(run), Resource::isOwn, resource -> true);
     }
 
     private List<String> remove(Optional<String> run, Predicate<Resource> wanted, Predicate<Resource> removable) {
@@ -174,7 +174,7 @@ public final class DockerCleanup {
 
     /** Unpauses the container that a {@linkplain #borrow marker} of a run names, and removes the marker. */
     void giveBack(String run, String marker) {
-        var unused = remove(
+        var _ = remove(
                 Optional.of(run),
                 resource -> resource.isOwn() && resource.name().equals(marker),
                 resource -> true);

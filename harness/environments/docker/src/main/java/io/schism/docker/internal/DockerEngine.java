@@ -108,7 +108,7 @@ public final class DockerEngine {
         });
         // docker-java waits for an answer without a time limit.
         FutureTask<DockerEngine> attempt = new FutureTask<>(() -> new DockerEngine(address));
-        var unused = DaemonThread.start("schism-engine", attempt);
+        var _ = DaemonThread.start("schism-engine", attempt);
         try {
             return attempt.get(CONNECT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
@@ -140,7 +140,7 @@ public final class DockerEngine {
     /** Returns why a way to connect fails, with a hint, or empty if it does not. */
     public static Optional<String> failureOf(Supplier<DockerEngine> connection) {
         try {
-            var unused = connection.get();
+            var _ = connection.get();
             return Optional.empty();
         } catch (EnvironmentException e) {
             return Optional.of(String.valueOf(e.getMessage()));

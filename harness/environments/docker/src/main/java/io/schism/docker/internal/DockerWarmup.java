@@ -49,7 +49,7 @@ public final class DockerWarmup implements Warmup {
 
     private static void sendRequests(DockerEngine engine) {
         DockerClient client = engine.client();
-        var unused = engine.limits();
+        var _ = engine.limits();
         Helpers helpers = new Helpers(client, NAME, new LocalImages(client, line -> {}).sidecar(NAME));
         String image = helpers.agentImage(new AgentImage(PeerProxy.lender()), line -> {});
         Bind volume = new Bind(helpers.volume(NAME, Map.of()).getName(), new Volume("/data"));

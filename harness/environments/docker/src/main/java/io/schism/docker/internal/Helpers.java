@@ -120,7 +120,7 @@ final class Helpers {
 
     /** Runs a shell command to completion in a temporary container; see {@link OneShotContainers#run}. */
     void runOnce(String label, String onceImage, HostConfig config, String command) {
-        var unused = new OneShotContainers(client, run)
+        var _ = new OneShotContainers(client, run)
                 .run(label, onceImage, List.of("bash", "-c", command), () -> config, List.of());
     }
 

@@ -67,7 +67,7 @@ public final class MappedPorts {
                         new InetSocketAddress(host, hostPort),
                         server -> server.connect(new InetSocketAddress(host, currentPort(container, port))));
                 FORWARDED.add(hostPort);
-                var unused = DaemonThread.start(THREAD, () -> closeWhenStopped(container, relay, hostPort));
+                var _ = DaemonThread.start(THREAD, () -> closeWhenStopped(container, relay, hostPort));
             }
             return true;
         } catch (IOException taken) {

@@ -133,7 +133,7 @@ final class ReappliedNetwork implements NetworkControl {
 
         @Override
         public void close() {
-            var unused = holding(lock.readLock(), () -> {
+            var _ = holding(lock.readLock(), () -> {
                 applied.forEach(ActiveLinkImpairment::close);
                 return active.remove(this);
             });

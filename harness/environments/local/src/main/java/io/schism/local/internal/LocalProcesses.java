@@ -133,7 +133,7 @@ final class LocalProcesses implements ProcessControl {
             onStarted.accept(node);
             List<String> spare = NodeRequirements.of(current).spareCommand();
             if (Spare.suits(spare, launch)) {
-                var unused = DaemonThread.start("schism-spare", () -> prepareSpares(process, spare, launch));
+                var _ = DaemonThread.start("schism-spare", () -> prepareSpares(process, spare, launch));
             }
         }
     }

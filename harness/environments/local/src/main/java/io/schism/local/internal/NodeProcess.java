@@ -134,7 +134,7 @@ final class NodeProcess {
         }
         process = started;
         paused = false;
-        var unused = started.onExit().thenRun(onExit);
+        var _ = started.onExit().thenRun(onExit);
         onSpawn.run();
         await(10 * SECOND, () -> !started.isAlive() || hasExecedProgram(started.pid()));
         if (!started.isAlive()) {
@@ -158,7 +158,7 @@ final class NodeProcess {
             started = builder.start();
             long pid = started.pid();
             reaper.watch(pid);
-            var unused = started.onExit().thenRun(() -> reaper.forget(pid));
+            var _ = started.onExit().thenRun(() -> reaper.forget(pid));
             started.getOutputStream().write("go\n".getBytes(StandardCharsets.US_ASCII));
             if (readsInput) {
                 started.getOutputStream().flush();

@@ -49,7 +49,7 @@ final class NodeLogs implements AutoCloseable {
                 copy.machine.run("signal_node", "KILL");
                 copy.machine.run("await", "DEAD", 5);
                 long size = Long.parseLong(copy.machine.run("log_size"));
-                var unused = Polling.until(
+                var _ = Polling.until(
                         copiedBytes -> copiedBytes >= size,
                         () -> copy.file.toFile().length(),
                         Duration.ofMillis(10),

@@ -259,7 +259,7 @@ public final class SshEnvironment implements Environment {
 
     @Override
     public void onLoss(Runnable listener) {
-        var unused = lost.thenRun(listener);
+        var _ = lost.thenRun(listener);
     }
 
     @Override

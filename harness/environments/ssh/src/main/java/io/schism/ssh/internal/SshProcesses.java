@@ -121,7 +121,7 @@ final class SshProcesses implements ProcessControl {
     void prepare(Node node) {
         Launcher current = launcher;
         if (current != null) {
-            var unused = roots.ensureUploaded(
+            var _ = roots.ensureUploaded(
                     machines.apply(node), launch(current, node).command().get(0));
         }
     }

@@ -40,7 +40,7 @@ public final class SshProvider implements EnvironmentProvider, LatencyProbe {
      */
     private static SshEnvironment create(
             List<String> hosts, int nodes, Database database, Path directory, Consumer<String> progress) {
-        var unused = ImageSpec.of(database, Optional.empty()); // throws if the system can only run locally
+        var _ = ImageSpec.of(database, Optional.empty()); // throws if the system can only run locally
         return SshEnvironment.create(new SshOptions(
                 directory.getFileName().toString(),
                 hosts,

@@ -27,7 +27,7 @@ public final class JarDirectory {
      * @throws IOException if a jar cannot be found, downloaded or copied
      */
     public static void install(Path directory, Optional<URI> mirror, Query<List<Path>> jars) throws IOException {
-        var unused = inStaging(directory.resolve("..").normalize(), mirror, (maven, staging) -> {
+        var _ = inStaging(directory.resolve("..").normalize(), mirror, (maven, staging) -> {
             Path staged = Files.createDirectory(staging.resolve("jars"));
             for (Path jar : jars.run(maven)) {
                 Files.copy(jar, staged.resolve(jar.getFileName()));
@@ -52,7 +52,7 @@ public final class JarDirectory {
     }
 
     private static <T> T inStaging(Path cache, Optional<URI> mirror, Staged<T> work) throws IOException {
-        var unused = ScratchFiles.removeOrphans(Files.createDirectories(cache));
+        var _ = ScratchFiles.removeOrphans(Files.createDirectories(cache));
         Path staging = ScratchFiles.directory(cache, "fetch");
         Path home = Path.of(System.getProperty("user.home"));
         try (var maven = MavenRepositories.open(home, System.getenv(), mirror, staging.resolve("downloads"))) {

@@ -269,7 +269,7 @@ public final class EtcdProvider
     @Override
     public EtcdProvider forTrial(Map<String, String> settings) {
         EtcdSettings.requireOnly(ComposeTimeouts.allowedSettings(settings), settings);
-        var unused = EtcdSettings.of(settings);
+        var _ = EtcdSettings.of(settings);
         return new EtcdProvider(variables, Optional.ofNullable(settings.get(EtcdSettings.PREFIX.name())));
     }
 

@@ -182,7 +182,7 @@ public final class EtcdSystem
                 ? Optional.of(new GrpcProxies(release.program()))
                 : Optional.empty();
         this.oldest = versions.get(0);
-        this.newest = versions.get(versions.size() - 1);
+        this.newest = versions.getLast();
         this.clients = new EtcdClients(
                 settings, versions, certificates.filter(EtcdCertificates::secureClients), auth, proxies, user);
     }
@@ -380,8 +380,7 @@ public final class EtcdSystem
         if (configuredByUser) {
             return clients.userCluster().orElseThrow().ready(context);
         }
-        var unused =
-                clients.operator(context.environment()).send(context.node(), context.timeout(), EtcdMembers::revision);
+        var _ = clients.operator(context.environment()).send(context.node(), context.timeout(), EtcdMembers::revision);
         return proxies.map(all -> all.ready(context, logs)).orElse(true);
     }
 

@@ -20,7 +20,7 @@ public final class EtcdWarmup implements Warmup {
     @Override
     public void run(Path directory) throws IOException {
         EtcdRelease any = new EtcdRelease(EtcdRelease.PROGRAM, new EtcdVersion(3, 7, "3.7"), Optional.empty());
-        var unused = new EtcdSystem(any, EtcdSettings.of(Map.of()), false).description();
+        var _ = new EtcdSystem(any, EtcdSettings.of(Map.of()), false).description();
         for (ServiceDescriptor service :
                 List.of(KVGrpc.getServiceDescriptor(), MaintenanceGrpc.getServiceDescriptor())) {
             for (MethodDescriptor<?, ?> method : service.getMethods()) {
@@ -33,8 +33,7 @@ public final class EtcdWarmup implements Warmup {
     private static void encodeAndDecode(MethodDescriptor.Marshaller<?> marshaller) throws IOException {
         if (marshaller instanceof MethodDescriptor.PrototypeMarshaller<?> typed
                 && typed.getMessagePrototype() instanceof MessageLite empty) {
-            var unused =
-                    empty.getParserForType().parseFrom(empty.toBuilder().build().toByteArray());
+            var _ = empty.getParserForType().parseFrom(empty.toBuilder().build().toByteArray());
         }
     }
 }

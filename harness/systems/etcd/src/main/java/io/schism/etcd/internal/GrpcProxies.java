@@ -51,7 +51,7 @@ final class GrpcProxies implements AutoCloseable {
         }
         start(context.node(), context.address(), logs);
         try (PinnedChannel channel = PinnedChannel.open(address(context), context.timeout(), EtcdErrors::kindOf)) {
-            var unused = EtcdMembers.revision(channel);
+            var _ = EtcdMembers.revision(channel);
             markReady(context.node());
             return true;
         } catch (StoreException e) {

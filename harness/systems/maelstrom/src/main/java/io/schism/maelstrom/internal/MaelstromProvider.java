@@ -163,7 +163,7 @@ public final class MaelstromProvider implements DatabaseProvider, Documented, Te
                     "--system maelstrom communicates with its nodes over standard input and output; use --env local");
         }
         // Fail fast on an unknown consistency model.
-        var unused = models(options.settings()).isolation();
+        var _ = models(options.settings()).isolation();
         return new MaelstromSystem(Settings.of(parameters(), options.settings()), options);
     }
 

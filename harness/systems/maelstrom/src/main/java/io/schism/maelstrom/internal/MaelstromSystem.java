@@ -164,7 +164,7 @@ final class MaelstromSystem
             if (!cleared.containsKey(directory)) {
                 cleared.put(directory, Owned.reserve(Files.createDirectories(directory)));
             }
-            var unused = cleared.get(directory).clear();
+            var _ = cleared.get(directory).clear();
         } catch (IOException e) {
             throw new FaultException("cannot clear " + directory + ": " + e.getMessage(), e);
         }

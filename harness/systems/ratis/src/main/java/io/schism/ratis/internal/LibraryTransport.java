@@ -134,7 +134,7 @@ final class LibraryTransport implements PipelinedTransport {
         RaftClient discarded = client;
         client = null;
         if (discarded != null) {
-            var unused = DaemonThread.start("close RaftClient", () -> {
+            var _ = DaemonThread.start("close RaftClient", () -> {
                 try {
                     discarded.close();
                 } catch (IOException e) {

@@ -108,7 +108,7 @@ final class NativeProperties {
 
     private static Optional<String> unlessParsed(String value, Function<String, ?> parser, String range) {
         try {
-            var unused = parser.apply(value);
+            var _ = parser.apply(value);
             return Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.of(range);

@@ -50,7 +50,7 @@ final class RatisApplicationProvider implements ApplicationOnRatis, TestDefaults
     public Database create(SystemOptions options) {
         NativeProperties.requireSnapshotTransfer(options.settings());
         // Reports a lambda that cannot be copied before any node starts.
-        var unused = ApplicationCodec.encode(application);
+        var _ = ApplicationCodec.encode(application);
         return cluster(options, ApplicationSettings.DEFAULTS);
     }
 

@@ -105,7 +105,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
     static RatisBuild select(Optional<String> program, Consumer<String> progress) {
         RatisBuild build = find(program, progress);
         if (!build.jars().isEmpty()) {
-            var unused = LINKED.computeIfAbsent(build, first -> first.link("--binary: " + program.orElseThrow()));
+            var _ = LINKED.computeIfAbsent(build, first -> first.link("--binary: " + program.orElseThrow()));
         }
         return build;
     }
@@ -138,7 +138,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
             preferred = ratis.jars();
         }
         if (!ratis.isRelease() || !preferred.isEmpty()) {
-            var unused = LINKED.computeIfAbsent(ratis, first -> first.link("Ratis " + first.version()));
+            var _ = LINKED.computeIfAbsent(ratis, first -> first.link("Ratis " + first.version()));
         }
         String classPath = Stream.concat(preferred.stream(), entries.stream())
                 .map(Path::toString)

@@ -69,7 +69,7 @@ final class RatisMaintenance implements AdminControl {
     @Override
     public void transferLeadership(Node to) {
         AtomicBoolean requestSent = new AtomicBoolean();
-        var unused = operator.callWithQuorum("transfer leadership to " + to, TIMEOUT, channel -> {
+        var _ = operator.callWithQuorum("transfer leadership to " + to, TIMEOUT, channel -> {
             if (!NodeRpc.inspect(channel, 0).node().equals(to.name())) {
                 requestSent.set(true);
                 return NodeRpc.admin(channel, new Request.TransferLeadership(to.name()));

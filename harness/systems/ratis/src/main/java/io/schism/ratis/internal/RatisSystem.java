@@ -331,7 +331,7 @@ final class RatisSystem
     public boolean ready(ClientContext context) {
         // The node is healthy if a read succeeds. Reads fail without a leader and, except in the weak read modes,
         // without a quorum.
-        var unused = operator(context.environment()).send(context.node(), context.timeout(), NodeRpc::ping);
+        var _ = operator(context.environment()).send(context.node(), context.timeout(), NodeRpc::ping);
         return true;
     }
 

@@ -32,7 +32,7 @@ public final class RatisWarmup implements Warmup {
                 "n2", HOST + ":" + members.get(1).peerPort());
         for (Member member : members) {
             String[] arguments = member.options(peers, directory).arguments().toArray(String[]::new);
-            var unused = DaemonThread.start(member.name(), () -> serve(arguments));
+            var _ = DaemonThread.start(member.name(), () -> serve(arguments));
         }
         Deadline deadline = Deadline.after(TIMEOUT);
         for (Member member : members) {

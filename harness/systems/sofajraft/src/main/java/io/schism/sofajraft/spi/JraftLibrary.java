@@ -72,7 +72,7 @@ public record JraftLibrary<S extends StateMachine>(
     @Override
     public DatabaseProvider system(Application<S> application) {
         requireQueryHandler(application);
-        var unused = JraftOptions.of(application.settings());
+        var _ = JraftOptions.of(application.settings());
         var unusedText = ApplicationCodec.encode(application); // fails here rather than at the start of a node
         return new JraftApplicationCluster(application);
     }
@@ -109,22 +109,26 @@ public record JraftLibrary<S extends StateMachine>(
 
     /** Encodes the result of a command or a query. */
     static ApplicationResponse response(@Nullable Object result) {
-        if (result == null) {
-            return ApplicationResponse.of(new byte[0]);
-        } else if (result instanceof byte[] bytes) {
-            return ApplicationResponse.of(bytes);
-        } else if (result instanceof ByteBuffer buffer) {
-            return ApplicationResponse.of(remaining(buffer));
-        } else if (result instanceof MessageLite message) {
-            return ApplicationResponse.of(message.toByteArray());
-        } else if (result instanceof CharSequence
-                || result instanceof Number
-                || result instanceof Boolean
-                || result instanceof Enum) {
-            return new ApplicationResponse(false, Payload.utf8(result.toString()));
+        switch (result) {
+            case byte[] bytes -> {
+                return ApplicationResponse.of(bytes);
+            }
+            case ByteBuffer buffer -> {
+                return ApplicationResponse.of(remaining(buffer));
+            }
+            case MessageLite message -> {
+                return ApplicationResponse.of(message.toByteArray());
+            }
+            case CharSequence _, Number _, Boolean _, Enum<?> _ -> {
+                return new ApplicationResponse(false, Payload.utf8(result.toString()));
+            }
+            case null -> {
+                return ApplicationResponse.of(new byte[0]);
+            }
+            default ->
+                throw new UsageException("a closure or query returned a "
+                        + result.getClass().getName() + "; return a byte[], a String, a number or a protobuf message");
         }
-        throw new UsageException("a closure or query returned a "
-                + result.getClass().getName() + "; return a byte[], a String, a number or a protobuf message");
     }
 
     /** Copies the remaining bytes of a buffer, without moving its position. */

@@ -78,8 +78,7 @@ final class ObservedStateMachine implements StateMachine {
     private static void applied(ApplicationRecorder<?> recorder, long index, Optional<Proposal> proposal) {
         recorder.applied(index, Optional.empty());
         if (proposal.isPresent()) {
-            var unused =
-                    proposal.get().response().thenAccept(response -> recorder.applied(index, Optional.of(response)));
+            var _ = proposal.get().response().thenAccept(response -> recorder.applied(index, Optional.of(response)));
         }
     }
 

@@ -191,7 +191,7 @@ final class StandaloneJraft<S extends StateMachine> implements StandaloneReplica
                 if (entry.index() != next) {
                     groups.add(new ArrayList<>());
                 }
-                groups.get(groups.size() - 1).add(entry);
+                groups.getLast().add(entry);
                 next = entry.index() + 1;
             }
         }

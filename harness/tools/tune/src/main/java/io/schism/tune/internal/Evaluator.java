@@ -111,7 +111,7 @@ public final class Evaluator {
                     + ".");
         }
         try {
-            var unused = conditions.model(setting, Duration.ZERO);
+            var _ = conditions.model(setting, Duration.ZERO);
             return Optional.empty();
         } catch (InputException rejection) {
             return Optional.of("The servers reject this setting: " + rejection.getMessage() + ".");

@@ -187,7 +187,7 @@ public final class KeepAliveClients {
                     lease = grant.id();
                     grantedTtl = grant.timeToLive();
                 } else {
-                    var unused = leases.keepAlive(lease);
+                    var _ = leases.keepAlive(lease);
                 }
                 if (sent >= disruptionEnd) {
                     // A stale leader may still renew an expired lease from memory, whereas a write needs a quorum.

@@ -249,7 +249,7 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
             return Optional.empty();
         }
         Row shortest = ascending.get(0);
-        Row longest = ascending.get(ascending.size() - 1);
+        Row longest = ascending.getLast();
         Duration expected =
                 longest.setting.election().minus(shortest.setting.election()).dividedBy(2);
         return shortest.measured

@@ -385,7 +385,7 @@ final class TrialRun {
                 throw new EnvironmentException("tune cannot identify the leader: " + undecoded.get()
                         + "; implement roles() for " + conditions.system());
             }
-            var unused = Readiness.await(cluster().environment(), cluster().system(), recoveryTimeout());
+            var _ = Readiness.await(cluster().environment(), cluster().system(), recoveryTimeout());
             return cluster().leader().map(leader -> new Leader(leader, lastTermOf(leader)));
         }
         // The members of a Compose file have names of their own.

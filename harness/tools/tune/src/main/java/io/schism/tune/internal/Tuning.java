@@ -195,8 +195,7 @@ public final class Tuning {
             if (log != null && !log.events().isEmpty()) {
                 measurement = measurement.and(log.resumed().measurement(timeouts));
                 finished = log.over();
-                Duration spent = Duration.ofNanos(
-                        log.events().get(log.events().size() - 1).until());
+                Duration spent = Duration.ofNanos(log.events().getLast().until());
                 time = time.minus(spent);
                 end = Deadline.after(end.remaining().minus(spent));
             }

@@ -115,7 +115,7 @@ public final class Agent implements AgentControl {
     @Override
     public void tap() {
         relay.orElseThrow().tap(trace);
-        var unused = DaemonThread.start("schism-trace", trace::run);
+        var _ = DaemonThread.start("schism-trace", trace::run);
     }
 
     @Override

@@ -53,7 +53,7 @@ public final class PortForwarder implements AutoCloseable {
         String ports = offered.stream().map(port -> " " + port).collect(Collectors.joining());
         streams = new ExecStreams(client, helper, command + ports, text -> lastError = Texts.oneLine(text.strip()));
         tunnel = new Tunnel(streams.stdout(), streams.stdin());
-        var unused = DaemonThread.start("schism-tunnel", () -> {
+        var _ = DaemonThread.start("schism-tunnel", () -> {
             try {
                 tunnel.run(address -> offered.stream().anyMatch(port -> address.equals("127.0.0.1:" + port)));
             } finally {
@@ -93,7 +93,7 @@ public final class PortForwarder implements AutoCloseable {
         try {
             ServerSocket listener = new ServerSocket();
             listener.bind(new InetSocketAddress("127.0.0.1", 0), BACKLOG);
-            var unused = DaemonThread.start("schism-forward-" + destination.node, () -> {
+            var _ = DaemonThread.start("schism-forward-" + destination.node, () -> {
                 while (!listener.isClosed()) {
                     try {
                         forward(listener.accept(), destination);

@@ -56,7 +56,7 @@ public final class FrozenClock implements AutoCloseable {
         try {
             byte[] mapped = memory.read(range.start(), Math.toIntExact(range.end() - range.start()));
             parameters = range.start() + patch(mapped, pinnedBits);
-            var unused = memory.writeUnlessExited(range.start(), mapped);
+            var _ = memory.writeUnlessExited(range.start(), mapped);
             set(nanos);
         } catch (IOException | IllegalArgumentException e) {
             memory.close();
@@ -92,7 +92,7 @@ public final class FrozenClock implements AutoCloseable {
     public void set(long nanos) throws IOException {
         LinearSkew wall = new LinearSkew(nanos, 0, STANDSTILL, LinearSkew.NO_COUNTER);
         LinearSkew monotonic = new LinearSkew(nanos, 0, STANDSTILL, counter);
-        var unused = memory.writeUnlessExited(parameters, new ClockParameters(wall, monotonic).encode());
+        var _ = memory.writeUnlessExited(parameters, new ClockParameters(wall, monotonic).encode());
     }
 
     @Override

@@ -19,25 +19,14 @@ abstract class ActiveDiskImpairment {
     private final CountDownLatch healed = new CountDownLatch(1);
 
     static ActiveDiskImpairment of(DiskImpairment impairment) {
-        if (impairment instanceof DiskImpairment.Full) {
-            return new Failing(Reason.NO_SPACE);
-        }
-        if (impairment instanceof DiskImpairment.ReadOnly) {
-            return new Failing(Reason.READ_ONLY);
-        }
-        if (impairment instanceof DiskImpairment.SlowSync slow) {
-            return new SlowSync(slow.delay().toNanos(), true, !slow.logOnly());
-        }
-        if (impairment instanceof DiskImpairment.SlowDbSync slow) {
-            return new SlowSync(slow.delay().toNanos(), false, true);
-        }
-        if (impairment instanceof DiskImpairment.Throttled throttled) {
-            return new Throttled(throttled.writesPerSecond());
-        }
-        if (impairment instanceof DiskImpairment.Hung) {
-            return new Hung();
-        }
-        throw new IllegalArgumentException("unsupported disk impairment: " + impairment.kind());
+        return switch (impairment) {
+            case DiskImpairment.Full _ -> new Failing(Reason.NO_SPACE);
+            case DiskImpairment.ReadOnly _ -> new Failing(Reason.READ_ONLY);
+            case DiskImpairment.SlowSync slow -> new SlowSync(slow.delay().toNanos(), true, !slow.logOnly());
+            case DiskImpairment.SlowDbSync slow -> new SlowSync(slow.delay().toNanos(), false, true);
+            case DiskImpairment.Throttled throttled -> new Throttled(throttled.writesPerSecond());
+            case DiskImpairment.Hung _ -> new Hung();
+        };
     }
 
     /** The kinds of operation that impairments distinguish. */

@@ -129,7 +129,7 @@ public final class DiskServer {
         ReportingVolume changes = new ReportingVolume(volume, feed);
         VolumeFileSystem files = new VolumeFileSystem(volume, changes);
         disks.put(name, new Disk(volume, feed, changes, files));
-        var unused = writeBackTimer.scheduleWithFixedDelay(
+        var _ = writeBackTimer.scheduleWithFixedDelay(
                 files::writeBack, WRITE_BACK_SECONDS, WRITE_BACK_SECONDS, TimeUnit.SECONDS);
         if (handover == null) {
             FuseSession.start(FuseDevice.mount(mountPoint, false), files, callers);

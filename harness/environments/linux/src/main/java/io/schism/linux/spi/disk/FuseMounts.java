@@ -70,8 +70,7 @@ public final class FuseMounts {
 
     private static void run(String script, Path mount) {
         try {
-            var unused =
-                    Subprocess.run(Duration.ofSeconds(UNMOUNT_TIMEOUT_SECONDS), "sh", "-c", script, mount.toString());
+            var _ = Subprocess.run(Duration.ofSeconds(UNMOUNT_TIMEOUT_SECONDS), "sh", "-c", script, mount.toString());
         } catch (IOException failed) {
             return; // the caller tries the next program
         }

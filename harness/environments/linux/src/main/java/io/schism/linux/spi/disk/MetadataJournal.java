@@ -158,7 +158,7 @@ final class MetadataJournal {
         commit(entries.subList(0, end));
         List<String> undone = new ArrayList<>();
         while (!entries.isEmpty()) {
-            Entry entry = entries.remove(entries.size() - 1);
+            Entry entry = entries.removeLast();
             if (entry instanceof Created created) {
                 unlink(created.path(), () -> deleteTree(created.path()));
             } else if (entry instanceof Removed removed) {

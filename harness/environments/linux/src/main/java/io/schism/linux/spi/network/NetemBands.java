@@ -91,7 +91,7 @@ final class NetemBands {
             List<Stage> chain = chains.computeIfAbsent(band, number -> new ArrayList<>());
             String parent = chain.isEmpty()
                     ? ROOT + Integer.toHexString(band)
-                    : chain.get(chain.size() - 1).handle() + ":1";
+                    : chain.getLast().handle() + ":1";
             Stage stage = new Stage(band, Netem.firstFree(this::taken), parent);
             lines.add("qdisc add " + stage.selector() + " " + netem.arguments());
             if (chain.isEmpty()) {

@@ -49,7 +49,7 @@ final class PacketFilter {
 
     /** Opens a machine's nft session ahead of time, so that the first rule change is as fast as later ones. */
     void prepare(Node node) {
-        var unused = session(node);
+        var _ = session(node);
     }
 
     /**
@@ -156,7 +156,7 @@ final class PacketFilter {
         boolean isUsable() {
             try {
                 // The first response may start with warnings about the terminal.
-                var unused = execute("list ruleset inet");
+                var _ = execute("list ruleset inet");
                 return execute("list ruleset inet").isEmpty();
             } catch (FaultException e) {
                 return false;

@@ -16,40 +16,31 @@ record PacketImpairment(String kind, Optional<String> rule, Optional<Netem> nete
     private static final int PERMYRIAD = 10_000;
 
     static PacketImpairment of(LinkImpairment impairment) {
-        if (impairment instanceof LinkImpairment.Drop) {
-            return byRule(impairment, "counter drop");
-        }
-        if (impairment instanceof LinkImpairment.Reset) {
-            return byRule(impairment, "meta l4proto tcp counter reject with tcp reset");
-        }
-        if (impairment instanceof LinkImpairment.Loss loss) {
-            String rule = "numgen random mod " + PERMYRIAD + " < " + Math.round(loss.probability() * PERMYRIAD)
-                    + " counter drop";
-            return new PacketImpairment(
-                    loss.kind(), Optional.of(rule), Optional.of(Netem.loss(loss)), Optional.empty());
-        }
-        if (impairment instanceof LinkImpairment.Delay delay) {
-            return shaped(
-                    delay,
-                    Netem.delay(delay),
-                    delay.delay().toNanos() + " " + delay.jitter().toNanos() + " " + delay.correlation());
-        }
-        if (impairment instanceof LinkImpairment.Reorder reorder) {
-            return shaped(
-                    reorder,
-                    Netem.reorder(reorder),
-                    reorder.probability() + " " + reorder.delay().toNanos());
-        }
-        if (impairment instanceof LinkImpairment.Duplicate duplicate) {
-            return shaped(duplicate, Netem.duplicate(duplicate), String.valueOf(duplicate.probability()));
-        }
-        if (impairment instanceof LinkImpairment.Corrupt corrupt) {
-            return shaped(corrupt, Netem.corrupt(corrupt), String.valueOf(corrupt.probability()));
-        }
-        if (impairment instanceof LinkImpairment.Rate rate) {
-            return shaped(rate, Netem.rate(rate), String.valueOf(rate.bytesPerSecond()));
-        }
-        throw new IllegalArgumentException("unsupported link impairment: " + impairment.kind());
+        return switch (impairment) {
+            case LinkImpairment.Drop _ -> byRule(impairment, "counter drop");
+            case LinkImpairment.Reset _ -> byRule(impairment, "meta l4proto tcp counter reject with tcp reset");
+            case LinkImpairment.Loss loss -> {
+                String rule = "numgen random mod " + PERMYRIAD + " < " + Math.round(loss.probability() * PERMYRIAD)
+                        + " counter drop";
+                yield new PacketImpairment(
+                        loss.kind(), Optional.of(rule), Optional.of(Netem.loss(loss)), Optional.empty());
+            }
+            case LinkImpairment.Delay delay ->
+                shaped(
+                        delay,
+                        Netem.delay(delay),
+                        delay.delay().toNanos() + " " + delay.jitter().toNanos() + " " + delay.correlation());
+            case LinkImpairment.Reorder reorder ->
+                shaped(
+                        reorder,
+                        Netem.reorder(reorder),
+                        reorder.probability() + " " + reorder.delay().toNanos());
+            case LinkImpairment.Duplicate duplicate ->
+                shaped(duplicate, Netem.duplicate(duplicate), String.valueOf(duplicate.probability()));
+            case LinkImpairment.Corrupt corrupt ->
+                shaped(corrupt, Netem.corrupt(corrupt), String.valueOf(corrupt.probability()));
+            case LinkImpairment.Rate rate -> shaped(rate, Netem.rate(rate), String.valueOf(rate.bytesPerSecond()));
+        };
     }
 
     private static PacketImpairment byRule(LinkImpairment impairment, String rule) {

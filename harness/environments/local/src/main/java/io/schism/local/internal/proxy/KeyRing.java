@@ -58,7 +58,7 @@ final class KeyRing {
 
     private Entry startLoading(Node node) {
         Entry entry = new Entry();
-        var unused = DaemonThread.start("schism-peer-keys", () -> {
+        var _ = DaemonThread.start("schism-peer-keys", () -> {
             try {
                 Optional<PeerKeys> keys = source.load(node);
                 loop.execute(() -> finish(node, entry, keys, Optional.empty()));

@@ -25,20 +25,25 @@ record LinkEffect(
         LongAdder affectedBytes) {
     /** Returns the effect of an impairment that starts now. {@code random} supplies the jitter. */
     static LinkEffect of(LinkImpairment impairment, RandomGenerator random, LongAdder affectedBytes) {
-        if (impairment instanceof LinkImpairment.Drop) {
-            return new LinkEffect(true, false, null, null, 0, affectedBytes);
-        }
-        if (impairment instanceof LinkImpairment.Reset) {
-            return new LinkEffect(false, true, null, null, 0, affectedBytes);
-        }
-        if (impairment instanceof LinkImpairment.Delay delay) {
-            return new LinkEffect(false, false, new Delays(delay, random), null, 0, affectedBytes);
-        }
-        if (impairment instanceof LinkImpairment.Rate rate) {
-            return new LinkEffect(
-                    false, false, null, new TokenBucket(rate.bytesPerSecond(), System.nanoTime()), 0, affectedBytes);
-        }
-        throw new IllegalArgumentException("the proxy does not support " + impairment.kind());
+        return switch (impairment) {
+            case LinkImpairment.Drop _ -> new LinkEffect(true, false, null, null, 0, affectedBytes);
+            case LinkImpairment.Reset _ -> new LinkEffect(false, true, null, null, 0, affectedBytes);
+            case LinkImpairment.Delay delay ->
+                new LinkEffect(false, false, new Delays(delay, random), null, 0, affectedBytes);
+            case LinkImpairment.Rate rate ->
+                new LinkEffect(
+                        false,
+                        false,
+                        null,
+                        new TokenBucket(rate.bytesPerSecond(), System.nanoTime()),
+                        0,
+                        affectedBytes);
+            case LinkImpairment.Loss _,
+                    LinkImpairment.Duplicate _,
+                    LinkImpairment.Reorder _,
+                    LinkImpairment.Corrupt _ ->
+                throw new IllegalArgumentException("the proxy does not support " + impairment.kind());
+        };
     }
 
     /** Returns the effect that subjects the link's packets to a packet loss rule. */

@@ -61,7 +61,7 @@ final class ListeningPort {
         }
         try {
             for (SocketChannel accepted = listening.accept(); accepted != null; accepted = listening.accept()) {
-                onConnection.accept(new ProxySocket(accepted, loop, unused -> {}));
+                onConnection.accept(new ProxySocket(accepted, loop, _ -> {}));
             }
         } catch (IOException e) {
             // Usually the process is out of file descriptors. The connection stays in the kernel's backlog, so retrying

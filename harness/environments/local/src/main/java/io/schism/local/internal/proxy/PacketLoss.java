@@ -168,7 +168,7 @@ final class PacketLoss implements AutoCloseable {
 
         /** Returns the number of packets that the kernel has dropped, or the last count once the rule is removed. */
         long dropped() {
-            var unused = owner.isAlive() && readCounters();
+            var _ = owner.isAlive() && readCounters();
             return dropped.get();
         }
 
@@ -191,7 +191,7 @@ final class PacketLoss implements AutoCloseable {
         /** Removes the rule and waits until it is gone. Idempotent. */
         @Override
         public void close() {
-            var unused = owner.destroyForcibly()
+            var _ = owner.destroyForcibly()
                     .onExit()
                     .completeOnTimeout(owner, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                     .join();

@@ -100,7 +100,7 @@ final class TlsLayer {
         boolean open = channel.read(incoming) >= 0;
         while (incoming.position() > 0 && !notified()) {
             if (engine.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING) {
-                var unused = respond();
+                var _ = respond();
             }
             if (unwrap(plain).bytesConsumed() == 0) {
                 break;

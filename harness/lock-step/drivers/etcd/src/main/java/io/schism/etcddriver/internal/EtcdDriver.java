@@ -329,7 +329,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
             relay.deliver(message, socket("raft", message.to()));
             return;
         }
-        var unused = transmit(message, true);
+        var _ = transmit(message, true);
     }
 
     /** Sends a message or its first half, and returns the connection if that takes a request of its own. */

@@ -49,32 +49,32 @@ record GatewayCall(String path, String body) {
 
     /** Encodes a request. {@code ids} returns the member ID of a node, or 0 if it has none. */
     static GatewayCall of(Request request, boolean serializable, ToLongFunction<Node> ids) {
-        if (request instanceof Request.Append append) {
-            return new GatewayCall(
-                    "kv/put",
-                    "{\"key\":\"%s\",\"value\":\"%s\"}"
-                            .formatted(
-                                    base64(PREFIX + append.element()),
-                                    append.large() ? base64("x".repeat(LARGE_VALUE_BYTES)) : ""));
-        } else if (request instanceof Request.Read read) {
-            return new GatewayCall(
-                    "kv/range",
-                    "{\"key\":\"%s\",\"range_end\":\"%s\",\"keys_only\":true,\"serializable\":%s}"
-                            .formatted(base64(PREFIX), base64(END_OF_PREFIX), serializable || read.local()));
-        } else if (request instanceof Request.Add add) {
-            return new GatewayCall(
-                    "cluster/member/add",
-                    "{\"peerURLs\":[\"%s\"],\"isLearner\":%s}"
-                            .formatted(EtcdDriver.peerUrl(add.member()), add.learner()));
-        } else if (request instanceof Request.Promote promote) {
-            return withId("cluster/member/promote", "ID", ids.applyAsLong(promote.member()));
-        } else if (request instanceof Request.Remove remove) {
-            return withId("cluster/member/remove", "ID", ids.applyAsLong(remove.member()));
-        } else if (request instanceof Request.Maintain maintain) {
-            return Objects.requireNonNull(MAINTENANCE.get(maintain.operation()));
-        }
-        Node transferee = ((Request.Transfer) request).member();
-        return withId("maintenance/transfer-leadership", "targetID", ids.applyAsLong(transferee));
+        return switch (request) {
+            case Request.Append append ->
+                new GatewayCall(
+                        "kv/put",
+                        "{\"key\":\"%s\",\"value\":\"%s\"}"
+                                .formatted(
+                                        base64(PREFIX + append.element()),
+                                        append.large() ? base64("x".repeat(LARGE_VALUE_BYTES)) : ""));
+            case Request.Read read ->
+                new GatewayCall(
+                        "kv/range",
+                        "{\"key\":\"%s\",\"range_end\":\"%s\",\"keys_only\":true,\"serializable\":%s}"
+                                .formatted(base64(PREFIX), base64(END_OF_PREFIX), serializable || read.local()));
+            case Request.Add add ->
+                new GatewayCall(
+                        "cluster/member/add",
+                        "{\"peerURLs\":[\"%s\"],\"isLearner\":%s}"
+                                .formatted(EtcdDriver.peerUrl(add.member()), add.learner()));
+            case Request.Promote promote -> withId("cluster/member/promote", "ID", ids.applyAsLong(promote.member()));
+            case Request.Remove remove -> withId("cluster/member/remove", "ID", ids.applyAsLong(remove.member()));
+            case Request.Maintain maintain -> Objects.requireNonNull(MAINTENANCE.get(maintain.operation()));
+            case Request.Transfer transfer ->
+                withId("maintenance/transfer-leadership", "targetID", ids.applyAsLong(transfer.member()));
+            case Request.Replace _, Request.Compact _, Request.Prefer _, Request.StepDown _, Request.ShutDown _ ->
+                throw new IllegalArgumentException("etcd's gateway has no call for " + request);
+        };
     }
 
     /** Returns the HTTP request, with the token unless that is empty. */

@@ -89,7 +89,7 @@ final class Logins {
     }
 
     private Outcome setUp(Node node, String method, Message request, Outcome next) {
-        return (previous, unused) -> ask(node, method, request, (status, response) -> {
+        return (previous, _) -> ask(node, method, request, (status, response) -> {
             if (!status.isOk()) {
                 throw new IOException("cannot enable authentication: " + method + " returned " + status.getCode());
             }

@@ -208,7 +208,7 @@ final class SteppedEtcd implements ApiServers {
         if (method.equals("Maintenance/Downgrade") && !build.version().atLeast(3, 6)) {
             throw new UsageException("before 3.6, a member rightly refuses to restart during a downgrade; remove it");
         }
-        var unused = new MessageText(node -> 0).parse(schema().method(method).getInputType(), request);
+        var _ = new MessageText(node -> 0).parse(schema().method(method).getInputType(), request);
     }
 
     @Override

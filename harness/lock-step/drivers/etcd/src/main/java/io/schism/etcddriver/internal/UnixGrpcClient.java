@@ -81,14 +81,14 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
         return new Sender() {
             @Override
             public void send(byte[] message, boolean last) throws IOException {
-                var unused = http.encoder().writeData(context, stream, frame(message), 0, last, context.newPromise());
+                var _ = http.encoder().writeData(context, stream, frame(message), 0, last, context.newPromise());
                 flush();
             }
 
             @Override
             public void cancel() throws IOException {
                 if (calls.remove(stream) != null) {
-                    var unused = http.resetStream(context, stream, Http2Error.CANCEL.code(), context.newPromise());
+                    var _ = http.resetStream(context, stream, Http2Error.CANCEL.code(), context.newPromise());
                     flush();
                 }
             }

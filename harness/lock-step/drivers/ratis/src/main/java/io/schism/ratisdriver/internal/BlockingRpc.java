@@ -34,7 +34,7 @@ final class BlockingRpc {
     Object call(RaftRpcRequestProto header, Message request) throws IOException {
         String to = decoder.name(header.getReplyId().toStringUtf8());
         List<RaftMessage> decoded = new ArrayList<>();
-        var unused = decode(request, context.name(), to, decoded);
+        var _ = decode(request, context.name(), to, decoded);
         Optional<RaftMessage> raft = Optional.of(decoded.get(0));
         return IOUtils.getFromFuture(
                 context.call(to, SteppedGrpc.kindOf(request, raft), request, raft, timeout), () -> "the call to " + to);

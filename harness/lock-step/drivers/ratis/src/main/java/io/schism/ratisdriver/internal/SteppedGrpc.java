@@ -201,7 +201,7 @@ final class SteppedGrpc {
         }
 
         private void closeAfter(long nanos, Status status) {
-            var unused = new CompletableFuture<Status>()
+            var _ = new CompletableFuture<Status>()
                     .completeOnTimeout(status, nanos, TimeUnit.NANOSECONDS)
                     .thenAccept(expired -> close(expired, new Metadata()));
         }
@@ -225,7 +225,7 @@ final class SteppedGrpc {
 
         /** Ratis repeats a request only after an error, because a real stream loses no message without breaking. */
         private void resetUnlessAnswered(long count) {
-            var unused = new CompletableFuture<Status>()
+            var _ = new CompletableFuture<Status>()
                     .completeOnTimeout(RESET, resetAfter.toNanos() * OPEN_STREAM_FACTOR, TimeUnit.NANOSECONDS)
                     .thenAccept(reset -> {
                         if (responses < count) {
@@ -314,7 +314,7 @@ final class SteppedGrpc {
                 fail(key, RESET, new Metadata());
                 return;
             }
-            var unused = messages.decode(request.body(), true);
+            var _ = messages.decode(request.body(), true);
             kind = request.kind();
             last = CallRequest.isLast(request.body());
             handling = true;

@@ -137,23 +137,29 @@ public final class EmbeddedJraft implements EmbeddedNode {
                 result.completeExceptionally(new IllegalStateException(status.toString()));
             }
         };
-        if (request instanceof Request.Add add) {
-            raft.addPeer(peer(add.member()), done);
-        } else if (request instanceof Request.Remove remove) {
-            raft.removePeer(peer(remove.member()), done);
-        } else if (request instanceof Request.Replace replace) {
-            Configuration next = new Configuration(raft.listPeers());
-            next.removePeer(peer(replace.member()));
-            next.addPeer(peer(replace.replacement()));
-            raft.changePeers(next, done);
-        } else if (request instanceof Request.Transfer transfer) {
-            done.run(raft.transferLeadershipTo(peer(transfer.member())));
-        } else if (request instanceof Request.ShutDown) {
-            raft.shutdown();
-            raft.join();
-            done.run(Status.OK());
-        } else {
-            compact(done);
+        switch (request) {
+            case Request.Add add -> raft.addPeer(peer(add.member()), done);
+            case Request.Remove remove -> raft.removePeer(peer(remove.member()), done);
+            case Request.Replace replace -> {
+                Configuration next = new Configuration(raft.listPeers());
+                next.removePeer(peer(replace.member()));
+                next.addPeer(peer(replace.replacement()));
+                raft.changePeers(next, done);
+            }
+            case Request.Transfer transfer -> done.run(raft.transferLeadershipTo(peer(transfer.member())));
+            case Request.ShutDown _ -> {
+                raft.shutdown();
+                raft.join();
+                done.run(Status.OK());
+            }
+            case Request.Compact _ -> compact(done);
+            case Request.Append _,
+                    Request.Read _,
+                    Request.Promote _,
+                    Request.Prefer _,
+                    Request.StepDown _,
+                    Request.Maintain _ ->
+                throw new IllegalArgumentException("SOFAJRaft's driver cannot administer " + request);
         }
         return result;
     }

@@ -98,7 +98,7 @@ final class SteppedRpc {
         public void invokeAsync(
                 Endpoint to, Object request, InvokeContext invocation, InvokeCallback callback, long ms) {
             Executor executor = callback.executor() == null ? Runnable::run : callback.executor();
-            var unused = call(to, request, ms)
+            var _ = call(to, request, ms)
                     .whenCompleteAsync(
                             (response, error) -> callback.complete(
                                     response, error == null ? null : new InvokeTimeoutException(error)),

@@ -140,7 +140,7 @@ final class FragmentReader {
                     fragments.add(
                             new CodeFragment(new LineProbes.Position(type.name, method.name + method.desc, line)));
                 }
-                fragments.get(fragments.size() - 1).instructions.add(instruction);
+                fragments.getLast().instructions.add(instruction);
                 ended = jumps;
             }
         }

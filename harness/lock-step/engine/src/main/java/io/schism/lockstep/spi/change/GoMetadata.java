@@ -84,7 +84,7 @@ final class GoMetadata {
                     .directory(directory.toFile())
                     .redirectErrorStream(true);
             builder.environment().put("GOCOVERDIR", directory.toString());
-            var unused = Subprocess.run(START_TIMEOUT, builder);
+            var _ = Subprocess.run(START_TIMEOUT, builder);
             for (Path file : DirectoryTree.entries(directory)) {
                 if (file.getFileName().toString().startsWith("covmeta.")) {
                     return Optional.of(new GoMetadata(

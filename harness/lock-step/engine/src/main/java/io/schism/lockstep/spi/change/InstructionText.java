@@ -156,25 +156,37 @@ final class InstructionText {
     }
 
     private String operand(AbstractInsnNode instruction, MethodNode method) {
-        if (instruction instanceof FieldInsnNode field) {
-            String name = field.owner + "." + field.name;
-            return withoutNumbers(name + " " + field.desc) + (volatileFields.contains(name) ? " volatile" : "");
-        } else if (instruction instanceof VarInsnNode access) {
-            return variable(access.var, access, method);
-        } else if (instruction instanceof IincInsnNode increment) {
-            return variable(increment.var, increment, method) + " " + increment.incr;
-        } else if (instruction instanceof IntInsnNode number) {
-            return Integer.toString(number.operand);
-        } else if (instruction instanceof LdcInsnNode load) {
-            return constant(load.cst);
-        } else if (instruction instanceof TypeInsnNode type) {
-            return withoutNumbers(type.desc);
-        } else if (instruction instanceof MultiANewArrayInsnNode array) {
-            return withoutNumbers(array.desc);
-        } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
-            return dynamic.name + Stream.of(dynamic.bsmArgs).map(this::constant).toList();
+        switch (instruction) {
+            case FieldInsnNode field -> {
+                String name = field.owner + "." + field.name;
+                return withoutNumbers(name + " " + field.desc) + (volatileFields.contains(name) ? " volatile" : "");
+            }
+            case VarInsnNode access -> {
+                return variable(access.var, access, method);
+            }
+            case IincInsnNode increment -> {
+                return variable(increment.var, increment, method) + " " + increment.incr;
+            }
+            case IntInsnNode number -> {
+                return Integer.toString(number.operand);
+            }
+            case LdcInsnNode load -> {
+                return constant(load.cst);
+            }
+            case TypeInsnNode type -> {
+                return withoutNumbers(type.desc);
+            }
+            case MultiANewArrayInsnNode array -> {
+                return withoutNumbers(array.desc);
+            }
+            case InvokeDynamicInsnNode dynamic -> {
+                return dynamic.name
+                        + Stream.of(dynamic.bsmArgs).map(this::constant).toList();
+            }
+            default -> {
+                return "";
+            }
         }
-        return "";
     }
 
     private String constant(Object value) {
@@ -208,15 +220,24 @@ final class InstructionText {
 
     /** Returns where an instruction can jump, sorted by case. */
     Map<String, LabelNode> branches(AbstractInsnNode instruction) {
-        if (instruction instanceof JumpInsnNode jump) {
-            return Map.of("", jump.label);
-        } else if (instruction instanceof TableSwitchInsnNode table) {
-            return cases(
-                    table, IntStream.rangeClosed(table.min, table.max).boxed().toList(), table.labels, table.dflt);
-        } else if (instruction instanceof LookupSwitchInsnNode lookup) {
-            return cases(lookup, lookup.keys, lookup.labels, lookup.dflt);
+        switch (instruction) {
+            case JumpInsnNode jump -> {
+                return Map.of("", jump.label);
+            }
+            case TableSwitchInsnNode table -> {
+                return cases(
+                        table,
+                        IntStream.rangeClosed(table.min, table.max).boxed().toList(),
+                        table.labels,
+                        table.dflt);
+            }
+            case LookupSwitchInsnNode lookup -> {
+                return cases(lookup, lookup.keys, lookup.labels, lookup.dflt);
+            }
+            default -> {
+                return Map.of();
+            }
         }
-        return Map.of();
     }
 
     private Map<String, LabelNode> cases(

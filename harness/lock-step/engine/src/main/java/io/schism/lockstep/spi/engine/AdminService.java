@@ -76,7 +76,7 @@ final class AdminService implements OwedRequests {
             if (!stepper.perform(request)) {
                 return List.of();
             }
-            attempts.add(cluster.invocations.get(cluster.invocations.size() - 1));
+            attempts.add(cluster.invocations.getLast());
             stepper.drain();
         } else if (attempts.stream().allMatch(call -> call.response.isPresent() && !call.succeeded())) {
             attempts.add(stepper.call(request, leader));

@@ -49,7 +49,7 @@ final class BackupSteps {
         cluster.log.milestone("the backup was restored");
         cluster.beginEpoch(++epoch);
         for (SteppedNode node : cluster.nodes()) {
-            var unused = cluster.start(node);
+            var _ = cluster.start(node);
         }
         return true;
     }

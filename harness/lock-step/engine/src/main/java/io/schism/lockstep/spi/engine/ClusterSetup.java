@@ -35,7 +35,7 @@ final class ClusterSetup {
         for (Node voter : ClusterShape.nodes(shape.voters())) {
             SteppedNode node = cluster.add(voter);
             if (!stepper.ended()) {
-                var unused = cluster.start(node);
+                var _ = cluster.start(node);
             }
         }
         if (checked && startShowsBug()) {

@@ -41,7 +41,7 @@ final class EmbeddedRequests {
     List<Long> execute(Request request, long callId) throws Exception {
         if (request instanceof Request.Append append) {
             int padding = append.large() ? EmbeddedServers.LARGE_COMMAND_BYTES : 0;
-            var unused = execute(new StoreRequest.Append(KEY, append.element() + PADDING.repeat(padding)), callId);
+            var _ = execute(new StoreRequest.Append(KEY, append.element() + PADDING.repeat(padding)), callId);
         } else if (request instanceof Request.Read read) {
             var get = new StoreRequest.Get(KeyRange.one(KEY), 0, 0, null, StoreRequest.Part.ENTRIES, read.local());
             return ((StoreResponse.GetResult) execute(get, 0))
@@ -51,7 +51,7 @@ final class EmbeddedRequests {
                             .map(element -> Long.valueOf(element.replace(PADDING, "")))
                             .toList();
         } else {
-            var unused = join(started.get().administer(request));
+            var _ = join(started.get().administer(request));
         }
         return List.of();
     }

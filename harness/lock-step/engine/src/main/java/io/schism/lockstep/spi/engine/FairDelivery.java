@@ -38,7 +38,7 @@ final class FairDelivery {
             Held next = messages.all().get(0);
             ScheduleStep delivery = messages.stepFor(next);
             if (isHeartbeat(next) && heartbeats.merge(delivery.nodes(), 1, Integer::sum) > maxEchoes()) {
-                var unused = messages.discard(delivery);
+                var _ = messages.discard(delivery);
             } else {
                 stepper.perform(delivery);
             }

@@ -28,7 +28,7 @@ public record FileSite(Stage stage, String file, List<String> calls) {
 
     /** Returns the site of the last of a step's operations. */
     static FileSite of(Stage stage, List<FileOperation> operations) {
-        String file = PathPattern.of(operations.get(operations.size() - 1).path());
+        String file = PathPattern.of(operations.getLast().path());
         List<String> calls = operations.subList(Math.max(0, operations.size() - MAX_CALLS), operations.size()).stream()
                 .filter(operation -> PathPattern.of(operation.path()).equals(file))
                 .map(FileSite::call)
@@ -38,12 +38,12 @@ public record FileSite(Stage stage, String file, List<String> calls) {
 
     /** Returns this site without the operations that preceded it. */
     public FileSite withoutContext() {
-        return new FileSite(stage, file, List.of(calls.get(calls.size() - 1)));
+        return new FileSite(stage, file, List.of(calls.getLast()));
     }
 
     /** Returns whether the operation is of this kind. A write that spans sectors is of none. */
     public boolean endsWith(FileOperation.Kind kind) {
-        return calls.get(calls.size() - 1).equals(kind.id());
+        return calls.getLast().equals(kind.id());
     }
 
     /** A write that can be torn is a kind of its own. Only the disks of Java nodes report its length. */

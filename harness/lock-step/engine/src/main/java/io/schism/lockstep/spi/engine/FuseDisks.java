@@ -119,10 +119,10 @@ final class FuseDisks implements Disks {
         processes.clear();
         watched.clear();
         for (Node node : nodes) {
-            var unused = Owned.temporary(data(node)).clear();
+            var _ = Owned.temporary(data(node)).clear();
             disks.commit(node);
         }
-        var unused = journal.readTo(journal.position(), (age, operation) -> {});
+        var _ = journal.readTo(journal.position(), (age, operation) -> {});
     }
 
     @Override

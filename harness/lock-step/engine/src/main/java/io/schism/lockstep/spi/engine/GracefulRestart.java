@@ -81,7 +81,7 @@ final class GracefulRestart {
     private static void startAgain(SteppedCluster cluster, SteppedNode node) throws IOException {
         cluster.log.milestone(node.name() + " restarted");
         cluster.kill(node);
-        var unused = cluster.start(node);
+        var _ = cluster.start(node);
     }
 
     private static void reportStall(SteppedCluster cluster, SteppedNode node) {

@@ -80,7 +80,7 @@ final class MemberService implements OwedRequests {
         if (request.callId() == 0) {
             attempts.add(stepper.call(request, member));
         } else if (stepper.perform(request)) {
-            attempts.add(cluster.invocations.get(cluster.invocations.size() - 1));
+            attempts.add(cluster.invocations.getLast());
             stepper.drain();
         } else {
             return false;

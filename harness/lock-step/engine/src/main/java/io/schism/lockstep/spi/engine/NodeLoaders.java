@@ -32,7 +32,7 @@ final class NodeLoaders implements AutoCloseable {
         if (ofEpisode.isEmpty() || loading.isolates(servers)) {
             ofEpisode.add(create(servers));
         }
-        return ofEpisode.get(ofEpisode.size() - 1);
+        return ofEpisode.getLast();
     }
 
     static RewritingLoader create(EmbeddedServers servers) {

@@ -59,7 +59,7 @@ final class NodeThreads {
     void release(SteppedNode node) throws IOException {
         if (node.process instanceof VirtualProcess process) {
             process.preemption().beginStep(null);
-            var unused = resume(node, "");
+            var _ = resume(node, "");
         }
     }
 

@@ -59,11 +59,11 @@ final class OutageSteps {
         for (SteppedNode node : cluster.nodes()) {
             if (node.impaired && node.running()) {
                 steps.add(ScheduleStep.of(StepKind.STOP, node.name()));
-                var unused = stop(node);
+                var _ = stop(node);
             }
             if (node.stopped && cluster.failures.isEmpty()) {
                 steps.add(ScheduleStep.of(StepKind.START, node.name()));
-                var unused = start(node);
+                var _ = start(node);
             }
         }
         return steps;

@@ -34,7 +34,7 @@ public final class SteppedApplication implements LockStep {
             return system;
         }
         Application<?> application = system.steppedApplication().orElseThrow();
-        var unused = ApplicationCodec.encode(application);
+        var _ = ApplicationCodec.encode(application);
         return new SteppedApplication(system, application, application.classLoader(), preemptedClasses(application));
     }
 

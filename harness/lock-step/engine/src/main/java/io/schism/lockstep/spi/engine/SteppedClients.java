@@ -206,30 +206,20 @@ final class SteppedClients {
     }
 
     static String name(Request request) {
-        if (request instanceof Request.Append append) {
-            return "write " + append.element();
-        } else if (request instanceof Request.Read read) {
-            return read.local() ? "local read" : "read";
-        } else if (request instanceof Request.Add add) {
-            return "the addition of " + add.member();
-        } else if (request instanceof Request.Promote promote) {
-            return "the promotion of " + promote.member();
-        } else if (request instanceof Request.Remove remove) {
-            return "the removal of " + remove.member();
-        } else if (request instanceof Request.Replace replace) {
-            return "the replacement of " + replace.member() + " by " + replace.replacement();
-        } else if (request instanceof Request.Compact) {
-            return "the compaction";
-        } else if (request instanceof Request.Prefer prefer) {
-            return "the change of the priority of " + prefer.member();
-        } else if (request instanceof Request.StepDown) {
-            return "the request to step down";
-        } else if (request instanceof Request.ShutDown) {
-            return "the shutdown";
-        } else if (request instanceof Request.Maintain maintain) {
-            return "the request " + maintain.operation();
-        }
-        return "the transfer to " + ((Request.Transfer) request).member();
+        return switch (request) {
+            case Request.Append append -> "write " + append.element();
+            case Request.Read read -> read.local() ? "local read" : "read";
+            case Request.Add add -> "the addition of " + add.member();
+            case Request.Promote promote -> "the promotion of " + promote.member();
+            case Request.Remove remove -> "the removal of " + remove.member();
+            case Request.Replace replace -> "the replacement of " + replace.member() + " by " + replace.replacement();
+            case Request.Compact _ -> "the compaction";
+            case Request.Prefer prefer -> "the change of the priority of " + prefer.member();
+            case Request.StepDown _ -> "the request to step down";
+            case Request.ShutDown _ -> "the shutdown";
+            case Request.Maintain maintain -> "the request " + maintain.operation();
+            case Request.Transfer transfer -> "the transfer to " + transfer.member();
+        };
     }
 
     /** A leader serves its own clients without a message, so the trace gets one from the node to itself. */
@@ -332,7 +322,7 @@ final class SteppedClients {
     /** Returns the request that a step sends. */
     Request request(ScheduleStep step) {
         StepKind kind = step.kind();
-        Node last = step.nodes().get(step.nodes().size() - 1);
+        Node last = step.nodes().getLast();
         return switch (kind) {
             case WRITE, WRITE_LARGE -> nextAppend(kind == StepKind.WRITE_LARGE);
             case READ, READ_LOCAL -> new Request.Read(kind == StepKind.READ_LOCAL);

@@ -105,7 +105,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         onDisks = shape.disks();
         fileFaults = new FileFaults(this, workspace, onDisks);
         if (onDisks) {
-            var unused = workspace.disks();
+            var _ = workspace.disks();
         }
         Files.createDirectory(workspace.directory());
         voters = ClusterShape.nodes(shape.voters());

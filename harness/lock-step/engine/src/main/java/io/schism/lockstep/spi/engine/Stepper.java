@@ -113,8 +113,7 @@ public final class Stepper {
             } else {
                 // A schedule needs a step, although the failure precedes it.
                 cluster.log.beginStep();
-                var unused =
-                        cluster.log.endStep(ScheduleStep.of(setup.checked() ? StepKind.CHECK_SETUP : StepKind.HEAL));
+                var _ = cluster.log.endStep(ScheduleStep.of(setup.checked() ? StepKind.CHECK_SETUP : StepKind.HEAL));
             }
             return stepper.check();
         }
@@ -438,7 +437,7 @@ public final class Stepper {
 
     private boolean deliver(ScheduleStep step) throws IOException {
         if (cluster.find(step.nodes().get(1)).filter(SteppedNode::running).isEmpty()) {
-            var unused = cluster.messages.discard(step);
+            var _ = cluster.messages.discard(step);
             return false;
         }
         Optional<HeldMessages.Held> held = cluster.messages.take(step);
@@ -485,7 +484,7 @@ public final class Stepper {
         if (newcomer.isPresent()) {
             SteppedNode added = cluster.add(newcomer.get());
             if (cluster.startsBeforeAddition()) {
-                var unused = cluster.start(added);
+                var _ = cluster.start(added);
             }
         }
         if (removes) {
@@ -493,7 +492,7 @@ public final class Stepper {
             leaving.removalRequested = true;
             leaving.trigger.disarm();
         }
-        var unused = cluster.invoke(node, request, ApplicationClients.callOf(step));
+        var _ = cluster.invoke(node, request, ApplicationClients.callOf(step));
         return true;
     }
 

@@ -87,7 +87,7 @@ final class StoreAudit {
         readAtCompaction(node);
         // Either request is linearizable, so the checker can detect lost writes or leases in its response.
         if (!has(Feature.LEASE_LISTS)) {
-            var unused = execute(node, new Get(ALL));
+            var _ = execute(node, new Get(ALL));
         } else if (execute(node, new ListLeases(0)).response.isPresent()) {
             store.watches.expectService(node.name());
         }
@@ -168,7 +168,7 @@ final class StoreAudit {
                         .distinct()
                         .limit(MAX_REVOCATIONS)
                         .toList()) {
-                    var unused = execute(leader, new Revoke(lease));
+                    var _ = execute(leader, new Revoke(lease));
                 }
                 return;
             } else if (waited.compareTo(store.ttl(due.get().lease()).plus(EXPIRY_SLACK)) > 0) {
@@ -235,7 +235,7 @@ final class StoreAudit {
     /** Reads both sides of the latest compaction, so that the checker sees any wrong data that it has left. */
     private void readAtCompaction(SteppedNode node) throws IOException {
         for (long at = Math.max(1, store.compacted() - 1); at <= store.compacted(); at++) {
-            var unused = execute(node, new Get(ALL, at, 0, null, Part.ENTRIES, false));
+            var _ = execute(node, new Get(ALL, at, 0, null, Part.ENTRIES, false));
         }
     }
 

@@ -8,15 +8,22 @@ import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.Keep;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Acquire;
+import io.schism.checkers.store.StoreRequest.Append;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.Compact;
 import io.schism.checkers.store.StoreRequest.Delete;
 import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.KeepAlive;
+import io.schism.checkers.store.StoreRequest.Leader;
+import io.schism.checkers.store.StoreRequest.ListLeases;
 import io.schism.checkers.store.StoreRequest.Part;
+import io.schism.checkers.store.StoreRequest.Proclaim;
 import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Release;
 import io.schism.checkers.store.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.checkers.store.StoreResponse.LeaseList;
@@ -197,7 +204,7 @@ public final class StoreClients {
         } else if (request instanceof Changes watch) {
             cluster.prompt(node, () -> watches.create(name, watch));
         } else {
-            var unused = execute(node, request);
+            var _ = execute(node, request);
         }
         return true;
     }
@@ -215,25 +222,28 @@ public final class StoreClients {
 
     /** Values and lease IDs must be unique, a lease must have been granted, and the list must stay intact. */
     private boolean isCheckable(StoreRequest part) {
-        if (part instanceof Put put) {
-            return (put.keep() == Keep.VALUE || !values.contains(put.value()))
-                    && !LIST.contains(put.key())
-                    && (put.lease() == 0 || grants.containsKey(put.lease()));
-        } else if (part instanceof Delete delete) {
-            return !LIST.contains(delete.keys().first()) && !delete.keys().contains(LIST.first());
-        } else if (part instanceof Grant grant) {
-            return grant.lease() != 0
-                    && calls.stream()
-                            .noneMatch(call -> call.request instanceof Grant other && other.lease() == grant.lease());
-        } else if (part instanceof Changes watch && watch.watched() != null) {
-            // etcd rejects a watch of an empty range.
-            return watch.watched().keys().contains(watch.watched().keys().first());
-        } else if (part instanceof Compact compact) {
-            return compact.at() > 0;
-        } else if (part instanceof Revoke revoke) {
-            return grants.containsKey(revoke.lease());
-        }
-        return !(part instanceof KeepAlive keepAlive) || grants.containsKey(keepAlive.lease());
+        return switch (part) {
+            case Put put ->
+                (put.keep() == Keep.VALUE || !values.contains(put.value()))
+                        && !LIST.contains(put.key())
+                        && (put.lease() == 0 || grants.containsKey(put.lease()));
+            case Delete delete ->
+                !LIST.contains(delete.keys().first()) && !delete.keys().contains(LIST.first());
+            case Grant grant ->
+                grant.lease() != 0
+                        && calls.stream()
+                                .noneMatch(
+                                        call -> call.request instanceof Grant other && other.lease() == grant.lease());
+            case Changes watch
+            when watch.watched() != null -> {
+                // etcd rejects a watch of an empty range.
+                yield watch.watched().keys().contains(watch.watched().keys().first());
+            }
+            case Compact compact -> compact.at() > 0;
+            case Revoke revoke -> grants.containsKey(revoke.lease());
+            case KeepAlive keepAlive -> grants.containsKey(keepAlive.lease());
+            case Append _, Get _, Txn _, ListLeases _, Acquire _, Release _, Leader _, Proclaim _, Changes _ -> true;
+        };
     }
 
     /** See {@link RetriedWrites#retriesAt}. */

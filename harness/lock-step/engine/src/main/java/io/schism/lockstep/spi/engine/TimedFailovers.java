@@ -250,7 +250,7 @@ public final class TimedFailovers implements Stepper.Script {
             if (!ticking) {
                 catchUp(receiver);
             }
-            var unused = stepper.perform(cluster.messages.stepFor(arrival.held));
+            var _ = stepper.perform(cluster.messages.stepFor(arrival.held));
         }
 
         /** Puts the new messages on the network, and learns from them who leads. */

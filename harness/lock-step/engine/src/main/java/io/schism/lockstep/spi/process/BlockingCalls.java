@@ -97,7 +97,7 @@ public final class BlockingCalls {
 
     @Replaces
     public static <T> void put(BlockingQueue<T> queue, T element) throws InterruptedException {
-        var unused = offer(queue, element, NEVER, NANOSECONDS);
+        var _ = offer(queue, element, NEVER, NANOSECONDS);
     }
 
     @Replaces
@@ -108,7 +108,7 @@ public final class BlockingCalls {
 
     @Replaces
     public static void await(CountDownLatch latch) throws InterruptedException {
-        var unused = await(latch, NEVER, NANOSECONDS);
+        var _ = await(latch, NEVER, NANOSECONDS);
     }
 
     @Replaces
@@ -123,7 +123,7 @@ public final class BlockingCalls {
 
     @Replaces
     public static void acquire(Semaphore semaphore, int permits) throws InterruptedException {
-        var unused = tryAcquire(semaphore, permits, NEVER, NANOSECONDS);
+        var _ = tryAcquire(semaphore, permits, NEVER, NANOSECONDS);
     }
 
     @Replaces

@@ -183,7 +183,7 @@ final class BuildCode {
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             if (owner.equals(PREEMPTION)) {
                 // The marker has just loaded the name of the site.
-                site = body.remove(body.size() - 1).target.name();
+                site = body.removeLast().target.name();
             } else {
                 add(Kind.CALL, owner, name, descriptor);
             }

@@ -53,7 +53,7 @@ final class Carrier extends Thread {
     void awaitTurn() {
         while (!hasTurn) {
             LockSupport.park();
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
         }
         hasTurn = false;
     }

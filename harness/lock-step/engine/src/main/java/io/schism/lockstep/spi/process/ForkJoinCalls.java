@@ -73,10 +73,10 @@ public final class ForkJoinCalls {
     @Replaces(ForkJoinTask.class)
     public static <T extends ForkJoinTask<?>> Collection<T> invokeAll(Collection<T> tasks) {
         for (ForkJoinTask<?> task : tasks) {
-            var unused = fork(task);
+            var _ = fork(task);
         }
         for (ForkJoinTask<?> task : tasks) {
-            var unused = join(task);
+            var _ = join(task);
         }
         return tasks;
     }

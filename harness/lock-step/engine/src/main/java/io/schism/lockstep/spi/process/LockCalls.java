@@ -29,7 +29,7 @@ public final class LockCalls {
 
     @Replaces
     public static void lockInterruptibly(Lock lock) throws InterruptedException {
-        var unused = tryLock(lock, VirtualProcess.NEVER, TimeUnit.NANOSECONDS);
+        var _ = tryLock(lock, VirtualProcess.NEVER, TimeUnit.NANOSECONDS);
     }
 
     @Replaces

@@ -74,7 +74,7 @@ public final class LockWaits {
     }
 
     private static boolean closesCycle(List<Strand> path) {
-        for (Strand holder : holders(path.get(path.size() - 1))) {
+        for (Strand holder : holders(path.getLast())) {
             if (holder.equals(path.get(0))) {
                 return true;
             } else if (!path.contains(holder)) {

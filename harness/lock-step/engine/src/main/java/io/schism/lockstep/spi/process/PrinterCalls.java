@@ -36,39 +36,37 @@ public final class PrinterCalls {
         Type[] parameters = Type.getArgumentTypes(descriptor);
         String file = parameters[0].getDescriptor();
         String charset = parameters.length > 1 ? parameters[1].getDescriptor() : "";
-        switch (owner) {
+        return switch (owner) {
             case "java/io/PrintWriter" -> {
                 call(code, "writer", file + charset, WRITER);
-                return "(" + WRITER + ")V";
+                yield "(" + WRITER + ")V";
             }
             case "java/io/PrintStream" -> {
                 if (charset.isEmpty()) {
                     call(code, "stream", file, STREAM);
-                    return "(" + STREAM + ")V";
+                    yield "(" + STREAM + ")V";
                 }
                 code.visitInsn(Opcodes.SWAP);
                 call(code, "stream", file, STREAM);
                 code.visitInsn(Opcodes.SWAP);
                 code.visitInsn(Opcodes.ICONST_0);
                 code.visitInsn(Opcodes.SWAP);
-                return "(" + STREAM + "Z" + charset + ")V";
+                yield "(" + STREAM + "Z" + charset + ")V";
             }
             case "java/util/Formatter" -> {
                 if (parameters.length < 3) {
                     call(code, "writer", file + charset, WRITER);
-                    return "(Ljava/lang/Appendable;)V";
+                    yield "(Ljava/lang/Appendable;)V";
                 }
                 // Moves the locale below the other arguments, and back.
                 code.visitInsn(Opcodes.DUP_X2);
                 code.visitInsn(Opcodes.POP);
                 call(code, "writer", file + charset, WRITER);
                 code.visitInsn(Opcodes.SWAP);
-                return "(Ljava/lang/Appendable;" + LOCALE + ")V";
+                yield "(Ljava/lang/Appendable;" + LOCALE + ")V";
             }
-            default -> {
-                return descriptor;
-            }
-        }
+            default -> descriptor;
+        };
     }
 
     private static void call(MethodVisitor code, String name, String parameters, String result) {

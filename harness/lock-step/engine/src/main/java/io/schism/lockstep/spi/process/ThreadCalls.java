@@ -185,7 +185,7 @@ public final class ThreadCalls {
     public static void exitMonitor() {
         Strand strand = Strand.current();
         if (strand != null) {
-            strand.monitors.remove(strand.monitors.size() - 1);
+            strand.monitors.removeLast();
             strand.lastAccess = Preemption.WRITE;
         }
     }

@@ -46,7 +46,7 @@ final class VirtualCondition implements Condition {
     @Override
     @SuppressWarnings("WaitNotInLoop") // the caller has the loop
     public void await() throws InterruptedException {
-        var unused = await(VirtualProcess.NEVER, TimeUnit.NANOSECONDS);
+        var _ = await(VirtualProcess.NEVER, TimeUnit.NANOSECONDS);
     }
 
     /** An interrupt ends the wait, which the contract allows as a spurious wakeup. */
@@ -66,7 +66,7 @@ final class VirtualCondition implements Condition {
     @SuppressWarnings("WaitNotInLoop") // the caller has the loop
     public long awaitNanos(long nanos) throws InterruptedException {
         long start = SystemCalls.nanoTime();
-        var unused = await(nanos, TimeUnit.NANOSECONDS);
+        var _ = await(nanos, TimeUnit.NANOSECONDS);
         return nanos - (SystemCalls.nanoTime() - start);
     }
 

@@ -233,7 +233,7 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
             if (period == 0) {
                 super.run();
             } else if (runAndReset()) {
-                var unused = after(period);
+                var _ = after(period);
             }
         }
 

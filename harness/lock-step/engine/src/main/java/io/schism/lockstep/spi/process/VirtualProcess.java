@@ -285,7 +285,7 @@ public final class VirtualProcess implements ControlledProcess {
         if (unwinding()) {
             waiting.removeIf(strand -> !strand.begun());
             // Latest first: a strand that crashed in a file operation may hold the real lock of a stream.
-            return waiting.isEmpty() ? null : waiting.remove(waiting.size() - 1);
+            return waiting.isEmpty() ? null : waiting.removeLast();
         }
         while (state == State.RUNNING && turns.allowsTurn(this::holdsStrand, logged.size())) {
             while (!alarms.isEmpty() && alarms.element().time() <= now) {
@@ -392,7 +392,7 @@ public final class VirtualProcess implements ControlledProcess {
             String place = Carrier.locate(this).map(frame -> ", in " + frame).orElse("");
             state = State.STOPPED;
             overdue = true;
-            var unused = awaitTurn(STOP_TIMEOUT);
+            var _ = awaitTurn(STOP_TIMEOUT);
             throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds() + " s" + place);
         }
     }
@@ -423,7 +423,7 @@ public final class VirtualProcess implements ControlledProcess {
         state = State.STOPPED;
         while (!busy && !resources.isEmpty()) {
             try {
-                resources.remove(resources.size() - 1).close();
+                resources.removeLast().close();
             } catch (Exception e) {
                 // The node may have closed it already.
             }

@@ -162,7 +162,7 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
     /** Returns the node that this step proposes as a new member, if it does. */
     public Optional<Node> newcomer() {
         boolean adds = kind == StepKind.ADD_VOTER || kind == StepKind.ADD_LEARNER || kind == StepKind.REPLACE;
-        return adds ? Optional.of(nodes.get(nodes.size() - 1)) : Optional.empty();
+        return adds ? Optional.of(nodes.getLast()) : Optional.empty();
     }
 
     @Override

@@ -274,7 +274,7 @@ public final class SteppedProcess implements AutoCloseable {
     public void quit() throws IOException {
         if (exitStatus.isEmpty()) {
             tracer.quit();
-            var unused = awaitIdle(() -> 0, BUSY_TIME.toNanos(), Deadline.after(IDLE_TIMEOUT));
+            var _ = awaitIdle(() -> 0, BUSY_TIME.toNanos(), Deadline.after(IDLE_TIMEOUT));
         }
     }
 

@@ -180,7 +180,7 @@ final class ThreadStates implements AutoCloseable {
      */
     private Duration sleepOf(Task thread) {
         try {
-            var unused = readStart(thread.syscall);
+            var _ = readStart(thread.syscall);
             String[] call =
                     StandardCharsets.ISO_8859_1.decode(buffer.flip()).toString().split(" ", 3);
             if (!call[0].equals(Integer.toString(SystemCall.NANOSLEEP.number()))) {
@@ -258,14 +258,14 @@ final class ThreadStates implements AutoCloseable {
 
     /** Makes the threads of an idle process that wait for input look at the clock again. */
     void interruptPolls() {
-        var unused = interrupt(POLLS);
+        var _ = interrupt(POLLS);
     }
 
     /** Wakes the threads that sleep, such as a runtime's monitor, even if the last scan ended at a busy one. */
     void interruptSleeps() throws IOException {
         var unusedNew = findThreads();
         threads.forEach(thread -> thread.call = currentCall(thread));
-        var unused = interrupt(SLEEPS);
+        var _ = interrupt(SLEEPS);
     }
 
     private boolean interrupt(Set<SystemCall> calls) {
@@ -294,7 +294,7 @@ final class ThreadStates implements AutoCloseable {
     /** Parses {@code TID (NAME) STATE} from {@code stat}. The name may itself contain parentheses. */
     private char state(Task thread) {
         try {
-            var unused = readStart(thread.stat);
+            var _ = readStart(thread.stat);
             String start = StandardCharsets.ISO_8859_1.decode(buffer.flip()).toString();
             int position = start.lastIndexOf(')') + 2;
             return position < start.length() ? start.charAt(position) : DEAD;

@@ -96,7 +96,7 @@ public final class Tracer {
 
     /** Sets how late the kernel may end the sleeps of this thread and of its future children; zero is the default. */
     public static void setTimerSlack(Duration slack) {
-        var unused = LIBC.prctl(PR_SET_TIMERSLACK, slack.toNanos(), 0, 0, 0);
+        var _ = LIBC.prctl(PR_SET_TIMERSLACK, slack.toNanos(), 0, 0, 0);
     }
 
     /** Returns the cores on which this thread may run; empty if that is not known. */
@@ -109,7 +109,7 @@ public final class Tracer {
     public static void setAffinity(int core) {
         byte[] mask = new byte[AFFINITY_BYTES];
         mask[core / Byte.SIZE] = (byte) (1 << core % Byte.SIZE);
-        var unused = LIBC.sched_setaffinity(0, mask.length, mask);
+        var _ = LIBC.sched_setaffinity(0, mask.length, mask);
     }
 
     /**
@@ -130,7 +130,7 @@ public final class Tracer {
                 .put(filter.array());
         try {
             if (LIBC.prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
-                var unused = LIBC.prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, address, 0, 0);
+                var _ = LIBC.prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, address, 0, 0);
             }
         } finally {
             Reference.reachabilityFence(program);
@@ -161,38 +161,38 @@ public final class Tracer {
         } else if (ptraceEvent == PTRACE_EVENT_EXIT) {
             return new Event.Exiting();
         }
-        var unused = LIBC.ptrace(PTRACE_CONT, pid, 0, ptraceEvent == 0 ? codeOrSignal : 0);
+        var _ = LIBC.ptrace(PTRACE_CONT, pid, 0, ptraceEvent == 0 ? codeOrSignal : 0);
         return new Event.Signaled();
     }
 
     /** Continues after {@link Event.Exec} or {@link Event.Exiting}. */
     public void resume() {
-        var unused = LIBC.ptrace(PTRACE_CONT, pid, 0, 0);
+        var _ = LIBC.ptrace(PTRACE_CONT, pid, 0, 0);
     }
 
     /** Requests {@link Event.Exiting}, which the kernel may omit after a kill. The main thread must be stopped. */
     void stopAtExit() {
-        var unused = LIBC.ptrace(PTRACE_SETOPTIONS, pid, 0, OPTIONS | PTRACE_O_TRACEEXIT);
+        var _ = LIBC.ptrace(PTRACE_SETOPTIONS, pid, 0, OPTIONS | PTRACE_O_TRACEEXIT);
     }
 
     /** Sends {@code SIGKILL}. */
     public void kill() {
-        var unused = LIBC.kill(pid, SIGKILL);
+        var _ = LIBC.kill(pid, SIGKILL);
     }
 
     /** Sends {@code SIGTERM}. */
     void terminate() {
-        var unused = LIBC.kill(pid, SIGTERM);
+        var _ = LIBC.kill(pid, SIGTERM);
     }
 
     /** Sends {@code SIGQUIT}. */
     void quit() {
-        var unused = LIBC.kill(pid, SIGQUIT);
+        var _ = LIBC.kill(pid, SIGQUIT);
     }
 
     /** Ends a thread's blocking system call with {@code SIGURG}, which programs ignore or use for that purpose. */
     void interrupt(int thread) {
-        var unused = LIBC.syscall(SystemCall.TGKILL.number(), pid, thread, SIGURG);
+        var _ = LIBC.syscall(SystemCall.TGKILL.number(), pid, thread, SIGURG);
     }
 
     /** Returns the CPU time of all threads in nanoseconds, or -1 if the process is gone. */

@@ -330,7 +330,7 @@ public final class BuildComparison {
                     .filter(found -> isFurther.test(found.getKey()))
                     .map(found -> found.getValue().occurrence())
                     .toList();
-            var unused = replayOnReference(trial, further);
+            var _ = replayOnReference(trial, further);
         }
     }
 

@@ -164,7 +164,7 @@ public final class Catalog {
     /** Returns the goal of shrinking a violation without turning it into another bug with the same anomaly. */
     public ScheduleShrinker.Goal sameSymptomAs(Hit hit) {
         Symptom symptom = symptomOf(hit);
-        return trial -> hit.in(trial).map(unused -> symptomsIn(trial).get(symptom));
+        return trial -> hit.in(trial).map(_ -> symptomsIn(trial).get(symptom));
     }
 
     private Symptom symptomOf(Episode episode, Evidence evidence) {

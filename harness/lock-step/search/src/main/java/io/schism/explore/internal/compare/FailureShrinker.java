@@ -95,7 +95,7 @@ final class FailureShrinker {
             unrolled.addAll(cluster.unrolled());
         };
         // Not even a stop ends these plays, because an empty result would let the earlier trials stand.
-        var unused = tested.run(episode.shape(), recorder, () -> true);
+        var _ = tested.run(episode.shape(), recorder, () -> true);
         return tested.run(episode.shape(), Stepper.Script.of(unrolled), () -> true)
                 .flatMap(hit::in);
     }

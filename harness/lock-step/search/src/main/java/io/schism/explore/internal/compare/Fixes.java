@@ -71,7 +71,7 @@ public final class Fixes {
 
     /** Replays an episode of the tested build on the reference, whose symptoms in it become candidates. */
     public void replayOnReference(Episode episode) throws IOException {
-        var unused = reference.replay(episode); // which passes it to the observer
+        var _ = reference.replay(episode); // which passes it to the observer
     }
 
     private void addOfReference(Episode episode) {

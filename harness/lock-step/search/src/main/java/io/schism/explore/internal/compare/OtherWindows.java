@@ -77,7 +77,7 @@ final class OtherWindows {
             passed.add(site);
             return false;
         };
-        var unused = reference.run(original, script(recorder, List.of()), () -> true);
+        var _ = reference.run(original, script(recorder, List.of()), () -> true);
         return passed.stream()
                 .sorted(Comparator.comparing((String site) -> !isInSameFunction(site))
                         .thenComparingInt(this::depthOf))

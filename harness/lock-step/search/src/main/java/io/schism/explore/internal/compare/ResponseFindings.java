@@ -214,7 +214,7 @@ public final class ResponseFindings {
             same.ifPresent(best::set);
             return same.map(Example::hit);
         };
-        var unused = ScheduleShrinker.shrink(tested, original.hit(), sameKind, proceed);
+        var _ = ScheduleShrinker.shrink(tested, original.hit(), sameKind, proceed);
         return Objects.requireNonNull(best.get());
     }
 

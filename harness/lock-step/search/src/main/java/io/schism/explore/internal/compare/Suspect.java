@@ -169,7 +169,7 @@ public final class Suspect {
         oldExamples.add(old);
         oldExamples.sort(EASIEST_TO_SHRINK);
         if (oldExamples.size() > (symptom.explained() ? 1 : MAX_EXAMPLES)) {
-            oldExamples.remove(oldExamples.size() - 1);
+            oldExamples.removeLast();
         }
         example = oldExamples.get(0).hit();
     }

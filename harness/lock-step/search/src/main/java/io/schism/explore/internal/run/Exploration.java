@@ -225,7 +225,7 @@ public final class Exploration {
                 if (e instanceof InputException mistake
                         && target.application().isPresent()
                         && failures.found().isEmpty()) {
-                    var unused = conclude(run, failures, scope, problem);
+                    var _ = conclude(run, failures, scope, problem);
                     throw mistake;
                 }
             }
@@ -432,7 +432,7 @@ public final class Exploration {
                 Optional.of(hit.episode()),
                 CheckResult.compose("explore", List.of(search, difference)),
                 notes,
-                unused -> failure.comparison());
+                _ -> failure.comparison());
     }
 
     private CheckResult resultOfAllEpisodes(

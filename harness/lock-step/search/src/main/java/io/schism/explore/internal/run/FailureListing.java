@@ -117,6 +117,6 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                 Optional.of(hit.episode()),
                 CheckResult.compose("explore", List.of(search, example)).withReason(search.reason()),
                 notes,
-                unused -> comparison.old().get(0).comparison());
+                _ -> comparison.old().get(0).comparison());
     }
 }

@@ -176,7 +176,7 @@ public final class InconclusiveEpisodes {
         Status status = comparison.map(StatusRule::of).orElse(null);
         boolean passes = status == null || status.passes();
         if (kept || !passes) {
-            Saved files = kept ? saved.remove(saved.size() - 1) : save(episode, "");
+            Saved files = kept ? saved.removeLast() : save(episode, "");
             Saved compared = new Saved(files.schedule(), files.reason(), status, describe(comparison));
             saved.add(compared);
             suspect = passes ? Optional.empty() : Optional.of(compared);

@@ -116,7 +116,7 @@ public final class ScheduleComparison {
                             .map(violation -> "only the tested build has " + violation.anomaly()
                                     + "; replay it without --against"))
                     .or(() -> Optional.of("the builds could not be compared in every step; search again")
-                            .filter(unused -> !complete && listed.isEmpty()));
+                            .filter(_ -> !complete && listed.isEmpty()));
             String reason = listed.isEmpty()
                     ? "the builds respond alike"
                     : (gate.closed() ? "the baseline accepts that " : "between these releases, ")

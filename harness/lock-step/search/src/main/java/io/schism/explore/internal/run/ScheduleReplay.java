@@ -214,7 +214,7 @@ public final class ScheduleReplay {
                                 + "; replace that step in the file if the rest is enough"))
                 .or(() -> Optional.of(
                                 "the schedule shows a response that differs between two builds; name the reference with --against")
-                        .filter(unused -> ScheduleComparison.showsDifference(schedule)))
+                        .filter(_ -> ScheduleComparison.showsDifference(schedule)))
                 .map(reason -> CheckResult.unknown("recording", reason))
                 .orElseGet(() -> CheckResult.valid(
                         "recording", Formats.count(schedule.lines().size(), "step") + applied + substituted));

@@ -163,7 +163,7 @@ final class ApiProgram extends Policy {
                 repeated.map(ApiCall::method).flatMap(methods.schema()::method).orElseGet(this::drawMethod);
         // Calls on one stream meet only at one node.
         Node node = method.streamsRequests() && chance(0.7)
-                ? cluster.runningOrAll().get(cluster.runningOrAll().size() - 1).name()
+                ? cluster.runningOrAll().getLast().name()
                 : anyNode(0.4, SteppedNode::leads).name();
         if (isolated.equals(Optional.of(node)) && chance(0.9)) {
             node = anyNode(1, SteppedNode::leads).name();

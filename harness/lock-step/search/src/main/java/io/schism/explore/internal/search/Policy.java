@@ -258,7 +258,7 @@ abstract sealed class Policy permits ApiProgram, SingleSteps, Rounds, ScenarioPo
     private void deliverAny(Predicate<Held> eligible) throws IOException {
         Optional<Held> drawn = network.draw(eligible);
         if (drawn.isPresent()) {
-            var unused = deliver(drawn.get());
+            var _ = deliver(drawn.get());
         }
     }
 
@@ -320,7 +320,7 @@ abstract sealed class Policy permits ApiProgram, SingleSteps, Rounds, ScenarioPo
     /** If the step makes a node send a request, it may get late responses to earlier ones before any other. */
     private void apply(ScheduleStep step, Node actor) throws IOException {
         List<Held> all = cluster.messages().all();
-        long newest = all.isEmpty() ? -1 : all.get(all.size() - 1).id();
+        long newest = all.isEmpty() ? -1 : all.getLast().id();
         cluster.apply(step);
         preemption.after(actor);
         if (chance(staleResponses)) {

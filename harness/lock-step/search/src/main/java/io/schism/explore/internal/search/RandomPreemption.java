@@ -136,7 +136,7 @@ final class RandomPreemption {
                             && (source.equals(node) || held.message().from().equals(source.name())))
                     .reduce((older, newer) -> newer);
             if (newest.isPresent()) {
-                var unused = policy.deliver(newest.get());
+                var _ = policy.deliver(newest.get());
             }
         } while (policy.chance(0.4));
         provoking = false;

@@ -223,7 +223,7 @@ sealed class RecoveryScenarios extends ScenarioPolicy permits StoreRecoveryScena
                         read -> PathPattern.of(read.path()), LinkedHashMap::new, Collectors.toList()));
         List<String> selected = new ArrayList<>();
         kinds.forEach((kind, all) -> {
-            String last = all.get(all.size() - 1).path();
+            String last = all.getLast().path();
             selected.add("read file=" + kind);
             IntStream.range(1, all.size())
                     .filter(i -> all.get(i).path().equals(last)

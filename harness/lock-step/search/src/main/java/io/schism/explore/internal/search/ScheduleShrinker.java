@@ -91,7 +91,7 @@ public final class ScheduleShrinker {
         var unusedStages = indexOfFailing(sinceSettling());
         for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
             before = current;
-            var unused = indexOfFailing(withoutPrefix());
+            var _ = indexOfFailing(withoutPrefix());
             removeParks();
             simplify(this::simplerClusters);
             removeClasses();
@@ -118,7 +118,7 @@ public final class ScheduleShrinker {
         ClusterShape shape = current.on(EpisodeOutline.VOTERS, 0, false).shape();
         for (EpisodeOutline outline : EpisodeOutline.of(best)) {
             if (accept(pool.run(shape, outline, proceed))) {
-                var unused = DeltaDebugging.minimal(
+                var _ = DeltaDebugging.minimal(
                         outline.stages(), stages -> accept(pool.run(shape, new EpisodeOutline(stages), proceed)));
                 return;
             }
@@ -282,7 +282,7 @@ public final class ScheduleShrinker {
         List<Predicate<Item>> classes = new ArrayList<>();
         if (current.shape().kind().application()) {
             List<ScheduleFile.Line> lines = best.episode().lines();
-            var unused = indexOfFailing(
+            var _ = indexOfFailing(
                     List.of(current.without(item -> ApplicationClients.wasRefused(lines.get(item.number() - 1)))));
         }
         classes.add(item -> item.step().kind().isRequest());
@@ -372,7 +372,7 @@ public final class ScheduleShrinker {
     private boolean isPromising(ShrinkTrial trial) {
         List<Item> items = trial.items();
         return !items.isEmpty()
-                && items.get(items.size() - 1).number() == current.items().size()
+                && items.getLast().number() == current.items().size()
                 && !trial.equals(current)
                 && tried.add(trial);
     }

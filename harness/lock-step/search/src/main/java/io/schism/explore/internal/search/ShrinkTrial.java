@@ -99,7 +99,7 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
         if (!hasCalls()) {
             return List.of();
         }
-        Item last = items.get(items.size() - 1);
+        Item last = items.getLast();
         Predicate<Item> earlierCall = item -> item.step().kind() == StepKind.CALL && !item.equals(last);
         ShrinkTrial changes =
                 without(earlierCall.and(item -> ApiMethods.reads(item.step().subject())));

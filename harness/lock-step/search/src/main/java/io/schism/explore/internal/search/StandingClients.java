@@ -132,6 +132,6 @@ final class StandingClients {
     }
 
     private void send(Node node, StoreRequest request) throws IOException {
-        var unused = StoreTraffic.complete(policy, node, request);
+        var _ = StoreTraffic.complete(policy, node, request);
     }
 }

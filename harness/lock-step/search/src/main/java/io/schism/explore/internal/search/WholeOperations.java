@@ -119,7 +119,7 @@ sealed class WholeOperations extends Policy permits ApplicationOperations {
             if (heads.isEmpty()) {
                 return;
             }
-            var unused = deliver(heads.get(0));
+            var _ = deliver(heads.get(0));
         }
     }
 }

@@ -76,7 +76,7 @@ final class InstanceGrant implements ClientAccess.Grant {
         try {
             ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
             open.add(listener);
-            var unused = DaemonThread.start(THREAD, () -> accept(listener, node, requests));
+            var _ = DaemonThread.start(THREAD, () -> accept(listener, node, requests));
             return new InetSocketAddress(listener.getInetAddress(), listener.getLocalPort());
         } catch (IOException e) {
             throw new EnvironmentException("cannot listen on the loopback interface: " + e.getMessage(), e);
@@ -87,7 +87,7 @@ final class InstanceGrant implements ClientAccess.Grant {
         try {
             while (true) {
                 Socket instance = listener.accept();
-                var unused = DaemonThread.start(THREAD, () -> serve(instance, node, requests));
+                var _ = DaemonThread.start(THREAD, () -> serve(instance, node, requests));
             }
         } catch (IOException closed) {
             // The instance has been removed.
@@ -104,7 +104,7 @@ final class InstanceGrant implements ClientAccess.Grant {
             member.setTcpNoDelay(true);
             instance.setTcpNoDelay(true);
             Ends ends = tls.isPresent() ? shakeHands(tls.get(), instance, member) : new Ends(instance, member);
-            var unused = DaemonThread.start(THREAD, () -> {
+            var _ = DaemonThread.start(THREAD, () -> {
                 copy(ends.instance(), ends.member(), (buffer, length) -> requests.forwarded(true, buffer, length));
                 shutDown(member);
             });

@@ -161,7 +161,7 @@ final class EtcdDowngrade {
                                 .addLengthDelimited(ByteString.copyFromUtf8(version))
                                 .build())
                 .build();
-        var unused = channel.call(
+        var _ = channel.call(
                 DOWNGRADE, Empty.newBuilder().setUnknownFields(fields).build());
     }
 

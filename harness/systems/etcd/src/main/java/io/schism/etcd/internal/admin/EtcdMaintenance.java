@@ -90,7 +90,7 @@ public final class EtcdMaintenance implements AdminControl {
     private static String compact(PinnedChannel channel) {
         long revision = StoreException.beforeWrite(() -> EtcdMembers.revision(channel));
         try {
-            var unused = channel.call(
+            var _ = channel.call(
                     KVGrpc.getCompactMethod(),
                     CompactionRequest.newBuilder().setRevision(revision).build());
         } catch (StoreException e) {
@@ -101,7 +101,7 @@ public final class EtcdMaintenance implements AdminControl {
         }
         try {
             if (revision > 1) {
-                var unused = StoreException.afterWrite(() -> read(channel, revision - 1));
+                var _ = StoreException.afterWrite(() -> read(channel, revision - 1));
                 throw new FaultException(
                         "compacted up to revision " + revision + " but still serves reads of the previous revision");
             }
@@ -125,7 +125,7 @@ public final class EtcdMaintenance implements AdminControl {
     private static String defragment(PinnedChannel channel) {
         long before =
                 StoreException.beforeWrite(() -> EtcdMembers.status(channel)).getDbSize();
-        var unused = channel.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
+        var _ = channel.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
         try {
             long after = EtcdMembers.status(channel).getDbSize();
             return String.format(Locale.ROOT, "defragmented from %,d to %,d bytes", before, after);
@@ -149,10 +149,9 @@ public final class EtcdMaintenance implements AdminControl {
                 throw new FaultException(
                         "the WAL segment was not full after " + FILL_TIMEOUT.toSeconds() + " s; lower --rate");
             }
-            var unused =
-                    channel.callAll(KVGrpc.getTxnMethod(), Collections.nCopies(FILLERS_IN_FLIGHT, filler), error -> {
-                        throw error;
-                    });
+            var _ = channel.callAll(KVGrpc.getTxnMethod(), Collections.nCopies(FILLERS_IN_FLIGHT, filler), error -> {
+                throw error;
+            });
         }
         return String.format(Locale.ROOT, "committed %,d bytes", SEGMENT_BYTES);
     }
@@ -161,7 +160,7 @@ public final class EtcdMaintenance implements AdminControl {
     private static String reconfigure(NodeConfig site, PinnedChannel channel) {
         Member member = EtcdMembers.findByPeerUrl(site, StoreException.beforeWrite(() -> EtcdMembers.list(channel)))
                 .orElseThrow(() -> new FaultException(site.node() + " is not a member"));
-        var unused = channel.call(
+        var _ = channel.call(
                 ClusterGrpc.getMemberUpdateMethod(),
                 MemberUpdateRequest.newBuilder()
                         .setID(member.getID())
@@ -198,7 +197,7 @@ public final class EtcdMaintenance implements AdminControl {
         if (leader.equals(to)) {
             throw new FaultException(to + " is already the leader");
         }
-        var unused = operator.call(
+        var _ = operator.call(
                 leader,
                 "transfer leadership to " + to,
                 abandonTimeout,

@@ -80,7 +80,7 @@ public final class EtcdMembership implements Learners {
     @Override
     public synchronized void remove(Node node) {
         NodeConfig site = operator.site(node);
-        var unused = operator.callWithQuorum("remove " + node, node, CHANGE_TIMEOUT, channel -> {
+        var _ = operator.callWithQuorum("remove " + node, node, CHANGE_TIMEOUT, channel -> {
             EtcdMembers.findByPeerUrl(site, EtcdMembers.list(channel))
                     .ifPresent(member -> channel.call(
                             ClusterGrpc.getMemberRemoveMethod(),
@@ -120,7 +120,7 @@ public final class EtcdMembership implements Learners {
         operator.environment().processes().kill(learner);
         operator.environment().processes().start(learner);
         NodeConfig site = operator.site(learner);
-        var unused = operator.callWithQuorum("promote " + learner, learner, PROMOTE_TIMEOUT, channel -> {
+        var _ = operator.callWithQuorum("promote " + learner, learner, PROMOTE_TIMEOUT, channel -> {
             EtcdMembers.findByPeerUrl(site, EtcdMembers.list(channel))
                     .filter(Member::getIsLearner)
                     .ifPresent(member -> channel.call(

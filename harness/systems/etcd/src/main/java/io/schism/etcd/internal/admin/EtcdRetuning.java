@@ -84,7 +84,7 @@ public final class EtcdRetuning implements SettingsControl {
             }
         });
         try {
-            var unused = apply(settings, changes);
+            var _ = apply(settings, changes);
         } catch (InputException e) {
             throw new FaultException(String.valueOf(e.getMessage()), e);
         }

@@ -121,7 +121,7 @@ public final class EtcdSnapshots implements SnapshotControl {
     /** Restores a file into a subdirectory of the node's data directory. */
     private void stage(Path file, Node node, String directory, List<String> flags) {
         NodeConfig site = operator.site(node);
-        var unused = provisioning().run(node, file, snapshot -> {
+        var _ = provisioning().run(node, file, snapshot -> {
             List<String> command = new ArrayList<>(List.of(
                     roster.release(node).restoreTool().orElseThrow(),
                     "snapshot",

@@ -49,7 +49,7 @@ record BackupCopy(Path file, long bytes, long revision, Optional<EtcdVersion> ve
         try {
             copy = ScratchFiles.file("backup", ".db");
             // An image may restore it as another user. Only this user can enter its directory.
-            var unused = copy.toFile().setReadable(true, false);
+            var _ = copy.toFile().setReadable(true, false);
             try (InputStream in = open(backup);
                     OutputStream out = Files.newOutputStream(copy)) {
                 in.transferTo(out);
@@ -106,7 +106,7 @@ record BackupCopy(Path file, long bytes, long revision, Optional<EtcdVersion> ve
                 dropped.add("alarms");
             }
             for (String bucket : List.of("auth", "authRoles", "cluster", "members", "members_removed")) {
-                var unused = db.clear(bucket);
+                var _ = db.clear(bucket);
             }
             db.zero("meta", "consistent_index");
             db.zero("meta", "term");

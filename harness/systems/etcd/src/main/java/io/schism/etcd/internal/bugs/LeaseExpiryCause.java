@@ -207,6 +207,6 @@ public final class LeaseExpiryCause {
     }
 
     private LeaseRenewal lastRenewal() {
-        return renewals.get(renewals.size() - 1);
+        return renewals.getLast();
     }
 }

@@ -47,7 +47,7 @@ record ServerDialect(Set<ByteString> ownKeys, boolean reportsVersions, boolean s
 
     /** Learns the dialect of a server that no client has used yet. Writes one key, which becomes one of its own. */
     static ServerDialect of(PinnedChannel channel, boolean serializableReads) {
-        var unused = channel.call(
+        var _ = channel.call(
                 KVGrpc.getPutMethod(),
                 PutRequest.newBuilder().setKey(PROBE_KEY).setValue(PROBE_KEY).build());
         List<KeyValue> all = channel.call(
@@ -134,15 +134,21 @@ record ServerDialect(Set<ByteString> ownKeys, boolean reportsVersions, boolean s
 
     /** Returns whether a request, or one nested in it, has a result that only the versions of keys can explain. */
     private static boolean dependsOnVersions(Object part) {
-        if (part instanceof Compare compare) {
-            return compare.getTarget() == Compare.CompareTarget.VERSION;
-        } else if (part instanceof RangeRequest range) {
-            return range.getSortTarget() == RangeRequest.SortTarget.VERSION;
-        } else if (part instanceof List<?> list) {
-            return list.stream().anyMatch(ServerDialect::dependsOnVersions);
+        switch (part) {
+            case Compare compare -> {
+                return compare.getTarget() == Compare.CompareTarget.VERSION;
+            }
+            case RangeRequest range -> {
+                return range.getSortTarget() == RangeRequest.SortTarget.VERSION;
+            }
+            case List<?> list -> {
+                return list.stream().anyMatch(ServerDialect::dependsOnVersions);
+            }
+            default -> {
+                return part instanceof Message message
+                        && message.getAllFields().values().stream().anyMatch(ServerDialect::dependsOnVersions);
+            }
         }
-        return part instanceof Message message
-                && message.getAllFields().values().stream().anyMatch(ServerDialect::dependsOnVersions);
     }
 
     private long ownKeysIn(RangeRequest range) {

@@ -141,7 +141,7 @@ public final class EtcdEndpoints implements AutoCloseable {
 
     /** Throws the {@link StoreException} of a member that does not serve a linearizable read. */
     void requireReady(InetSocketAddress address, Duration timeout) {
-        var unused = send(address, timeout, this::read);
+        var _ = send(address, timeout, this::read);
     }
 
     /** Returns a member's status, or empty if it does not respond or the user may not ask. */

@@ -69,6 +69,6 @@ public final class SharedHistory implements FilteredWatchStore {
 
     /** Throws the member's error if it has compacted the state before a revision. */
     private void requireStateBefore(long revision) {
-        var unused = store.execute(new Get(KeyRange.one("compacted"), revision - 1, 0, null, Part.COUNT, true));
+        var _ = store.execute(new Get(KeyRange.one("compacted"), revision - 1, 0, null, Part.COUNT, true));
     }
 }

@@ -128,7 +128,7 @@ public final class ReleasedJetcd {
     /** Loads most of jetcd's classes, which takes seconds on a busy machine, with a read. */
     public void warmUp(Environment environment) {
         try (Session session = newFactory(members(environment), WARM_UP_TIMEOUT).open(0)) {
-            var unused = session.require(Transactions.class).run(Txn.of(new Get(UNUSED_KEY)));
+            var _ = session.require(Transactions.class).run(Txn.of(new Get(UNUSED_KEY)));
         } catch (StoreException e) {
             // The workload records the error if it persists.
         }

@@ -182,7 +182,7 @@ public final class AdminSequence implements AdminRequests.Sequence {
     }
 
     private List<Request> ofLearner(boolean updated) {
-        Request add = new Request("MemberAdd", unused -> {
+        Request add = new Request("MemberAdd", _ -> {
             learner = operator.client()
                     .callWithQuorum(
                             "add a learner",
@@ -197,7 +197,7 @@ public final class AdminSequence implements AdminRequests.Sequence {
             acknowledged.put(MemberView.name(learner), MemberView.state(true, URLS.subList(0, 1)));
         });
         Request update = new Request("MemberUpdate", channel -> {
-            var unused = channel.call(
+            var _ = channel.call(
                     ClusterGrpc.getMemberUpdateMethod(),
                     MemberUpdateRequest.newBuilder()
                             .setID(learner.getID())
@@ -206,7 +206,7 @@ public final class AdminSequence implements AdminRequests.Sequence {
             acknowledged.put(MemberView.name(learner), MemberView.state(true, URLS));
         });
         Request remove = new Request("MemberRemove", channel -> {
-            var unused = channel.call(
+            var _ = channel.call(
                     ClusterGrpc.getMemberRemoveMethod(),
                     MemberRemoveRequest.newBuilder().setID(learner.getID()).build());
             acknowledged.put(MemberView.name(learner), MemberView.ABSENT);
@@ -245,7 +245,7 @@ public final class AdminSequence implements AdminRequests.Sequence {
     private <Q> Request change(MethodDescriptor<Q, ?> method, Q request, Map<String, String> effects) {
         return new Request(String.valueOf(method.getBareMethodName()), channel -> {
             try {
-                var unused = channel.call(method, request);
+                var _ = channel.call(method, request);
                 acknowledged.putAll(effects);
             } finally {
                 if (AuthGrpc.SERVICE_NAME.equals(method.getServiceName())) {
@@ -285,7 +285,7 @@ public final class AdminSequence implements AdminRequests.Sequence {
             long threshold = operator.settings().get(EtcdSettings.SNAPSHOT_THRESHOLD);
             int count = threshold == 0 ? MAX_REPETITIONS : (int) Math.min(MAX_REPETITIONS, threshold + 1);
             for (int batch = 0; batch < 2; batch++) {
-                var unused = channel.callAll(method, Collections.nCopies(count, request), error -> {
+                var _ = channel.callAll(method, Collections.nCopies(count, request), error -> {
                     if (error.kind() != Kind.NOT_FOUND) {
                         throw error;
                     }
@@ -319,7 +319,7 @@ public final class AdminSequence implements AdminRequests.Sequence {
                 deleteRole(),
                 USER,
                 deleteUser());
-        var unused = operator.client().callWithQuorum("undo the administrative requests", TIMEOUT, channel -> {
+        var _ = operator.client().callWithQuorum("undo the administrative requests", TIMEOUT, channel -> {
             MemberView view = MemberView.read(channel);
             removals.forEach((item, removal) -> {
                 if (view.items().containsKey(item)) {

@@ -39,7 +39,7 @@ record EtcdAlarm(long member, Type type) {
     }
 
     void disarm(PinnedChannel channel) {
-        var unused = channel.call(MaintenanceGrpc.getAlarmMethod(), request(AlarmRequest.AlarmAction.DEACTIVATE));
+        var _ = channel.call(MaintenanceGrpc.getAlarmMethod(), request(AlarmRequest.AlarmAction.DEACTIVATE));
     }
 
     AlarmRequest request(AlarmRequest.AlarmAction action) {

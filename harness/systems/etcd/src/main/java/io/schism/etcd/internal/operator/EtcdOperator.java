@@ -75,7 +75,7 @@ public record EtcdOperator(
         // All members agree on an alarm, and a run whose clients use jetcd polls no status that would show it.
         second.forEach((node, view) -> {
             if (!view.only("alarm " + EtcdAlarm.Type.CORRUPT).isEmpty()) {
-                var unused = client.query(
+                var _ = client.query(
                         node, VIEW_TIMEOUT, channel -> noticeAlarms(node, EtcdMembers.status(channel), channel));
             }
         });
@@ -147,7 +147,7 @@ public record EtcdOperator(
 
     private void remove(long member) {
         var request = MemberRemoveRequest.newBuilder().setID(member).build();
-        var unused = client.callWithQuorum(
+        var _ = client.callWithQuorum(
                 "remove a member that was never started",
                 EtcdMembership.CHANGE_TIMEOUT,
                 channel -> channel.callAll(ClusterGrpc.getMemberRemoveMethod(), List.of(request), error -> {

@@ -93,7 +93,7 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
             this(
                     method.getBareMethodName() + " " + flaw,
                     channel -> {
-                        var unused = channel.call(method, request);
+                        var _ = channel.call(method, request);
                     },
                     effect);
         }
@@ -162,7 +162,7 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
                 .query(targets.get(0), channel -> isRejected(request, channel, before))
                 .orElse(false);
         // Only a response shows that the request is in the log.
-        var unused = Polling.until(Boolean::booleanValue, repeat, RETRY_INTERVAL, REQUEST_TIMEOUT);
+        var _ = Polling.until(Boolean::booleanValue, repeat, RETRY_INTERVAL, REQUEST_TIMEOUT);
         try (RecurringTask repetitions = RecurringTask.start(name(), Duration.ofMillis(1), round -> repeat.get())) {
             int committed = NodePoll.query(
                             targets,
@@ -379,7 +379,7 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
                 .setID(updated.getID())
                 .addAllPeerURLs(updated.getPeerURLsList())
                 .build();
-        var unused = operator.client()
+        var _ = operator.client()
                 .callWithQuorum(
                         "restore a peer URL",
                         TIMEOUT,

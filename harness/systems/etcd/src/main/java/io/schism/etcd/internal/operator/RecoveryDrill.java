@@ -230,7 +230,7 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
         Path from = Path.of(operator.client().site(target).dataDirectory());
         Path to = Path.of(spare.dataDirectory(), "copy");
         // etcd drops the entries that a member has not stored as committed or applied.
-        var unused = operator.client().call(target, "commit its backend", EtcdMembers::commitBackend);
+        var _ = operator.client().call(target, "commit its backend", EtcdMembers::commitBackend);
         try (Hold stopped = controls.processes().kill(target);
                 Stream<Path> files = Files.walk(from)) {
             for (Path file :

@@ -93,7 +93,7 @@ public record SurplusLearners(EtcdOperator operator) implements Fault {
     }
 
     private static void add(PinnedChannel channel, String url) {
-        var unused = channel.call(
+        var _ = channel.call(
                 ClusterGrpc.getMemberAddMethod(),
                 MemberAddRequest.newBuilder()
                         .addPeerURLs(url)

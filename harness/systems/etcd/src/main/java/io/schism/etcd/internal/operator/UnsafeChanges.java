@@ -142,7 +142,7 @@ final class UnsafeChanges implements Fault {
     private boolean isAccepted(String request, Function<PinnedChannel, ?> call) {
         boolean accepted = operator.client().callWithQuorum("answer " + request, TIMEOUT, channel -> {
             try {
-                var unused = call.apply(channel);
+                var _ = call.apply(channel);
                 outcomes.put(request, "accepted");
                 return true;
             } catch (StoreException e) {

@@ -48,7 +48,7 @@ final class Downloads {
 
     /** Saves a response. Fails if it is truncated, so that a broken connection is not mistaken for tampering. */
     void save(URI uri, Path file) throws IOException {
-        var unused = TimeLimit.call(InputLimit.DOWNLOAD_TIME, uri.toString(), () -> transfer(uri, file));
+        var _ = TimeLimit.call(InputLimit.DOWNLOAD_TIME, uri.toString(), () -> transfer(uri, file));
     }
 
     private long transfer(URI uri, Path file) throws IOException {

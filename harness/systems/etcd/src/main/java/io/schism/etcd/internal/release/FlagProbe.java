@@ -68,7 +68,7 @@ public record FlagProbe(EtcdRelease release, Optional<ContainerImages> images) {
                 return Optional.of(images.orElseThrow().run(release.image().get(), command));
             } catch (EnvironmentException failed) {
                 // This throws if the engine has failed, and not the arguments.
-                var unused = images.orElseThrow().run(release.image().get(), List.of(release.program(), "--version"));
+                var _ = images.orElseThrow().run(release.image().get(), List.of(release.program(), "--version"));
                 return Optional.empty();
             }
         }

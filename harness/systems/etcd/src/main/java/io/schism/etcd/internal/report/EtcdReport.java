@@ -237,7 +237,7 @@ final class EtcdReport {
             List<Entry> changes = log.events(response);
             long last = changes.isEmpty()
                     ? response.flag("IsProgressNotify") ? response.number("Revision", 0) : 0
-                    : changes.get(changes.size() - 1).modRevision();
+                    : changes.getLast().modRevision();
             if (last == 0) {
                 continue;
             }

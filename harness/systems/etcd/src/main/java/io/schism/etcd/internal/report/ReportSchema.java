@@ -131,7 +131,7 @@ final class ReportSchema {
         for (String name : DEFAULTED.getOrDefault(holder, List.of())) {
             Object value = object.get(name);
             if (value == null) {
-                absent.computeIfAbsent(holder + "." + name, unused -> absent(name, holder, file));
+                absent.computeIfAbsent(holder + "." + name, _ -> absent(name, holder, file));
             } else if (ZEROS.contains(value)) {
                 spelledZeros.add(holder + "." + name);
             }

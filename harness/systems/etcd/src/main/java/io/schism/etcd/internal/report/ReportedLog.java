@@ -54,7 +54,7 @@ final class ReportedLog {
                 for (Object each : response.list("Events")) {
                     Fields event = Fields.of(each);
                     long revision = event.number("Revision");
-                    changes.computeIfAbsent(revision, unused -> new LinkedHashMap<>())
+                    changes.computeIfAbsent(revision, _ -> new LinkedHashMap<>())
                             .putIfAbsent(event.text("Key"), value(event));
                     if (watch.ofAllKeys() || requests.isEmpty()) {
                         whole.add(revision);
@@ -115,7 +115,7 @@ final class ReportedLog {
     }
 
     private void acknowledged(long revision, String key, @Nullable String value) {
-        changes.computeIfAbsent(revision, unused -> new LinkedHashMap<>()).putIfAbsent(key, value);
+        changes.computeIfAbsent(revision, _ -> new LinkedHashMap<>()).putIfAbsent(key, value);
         whole.add(revision);
     }
 
@@ -127,7 +127,7 @@ final class ReportedLog {
                 long revision = entry.number("ModRevision");
                 String value = ReportedRequest.text(entry.get("Value"));
                 if (revision > Math.max(1, watched) && !whole.contains(revision) && !value.isEmpty()) {
-                    changes.computeIfAbsent(revision, unused -> new LinkedHashMap<>())
+                    changes.computeIfAbsent(revision, _ -> new LinkedHashMap<>())
                             .putIfAbsent(entry.text("Key"), value);
                 }
             }
@@ -136,7 +136,7 @@ final class ReportedLog {
 
     private void build() {
         Map<String, Entry> state = new LinkedHashMap<>();
-        revocations.keySet().forEach(revision -> changes.computeIfAbsent(revision, unused -> new LinkedHashMap<>()));
+        revocations.keySet().forEach(revision -> changes.computeIfAbsent(revision, _ -> new LinkedHashMap<>()));
         changes.forEach((revision, changed) -> {
             boolean follows = revision == complete + 1;
             Long revoked = revocations.get(revision);

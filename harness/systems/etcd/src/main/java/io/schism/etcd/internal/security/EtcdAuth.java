@@ -127,7 +127,7 @@ public final class EtcdAuth {
             enable(channel);
         }
         // A linearizable read waits until the member has enabled authentication too.
-        var unused = operator.queryAll(EtcdMembers::revision);
+        var _ = operator.queryAll(EtcdMembers::revision);
     }
 
     private void enable(PinnedChannel channel) {

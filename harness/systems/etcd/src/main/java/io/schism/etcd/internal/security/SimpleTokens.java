@@ -151,7 +151,7 @@ public final class SimpleTokens implements ClientInterceptor {
                             ifExpired.run();
                         }
                     });
-            var unused = ClientCalls.futureUnaryCall(call, read);
+            var _ = ClientCalls.futureUnaryCall(call, read);
         });
     }
 
@@ -179,9 +179,9 @@ public final class SimpleTokens implements ClientInterceptor {
         Token token(Channel member) {
             Token current = token;
             if (current.rejected || current.trusted.passed()) {
-                var unused = logIn(member).join();
+                var _ = logIn(member).join();
             } else if (current.turn.passed()) {
-                var unused = logIn(member);
+                var _ = logIn(member);
             }
             return token;
         }
@@ -191,7 +191,7 @@ public final class SimpleTokens implements ClientInterceptor {
             if (current.idle.passed()) {
                 probe(current, member, () -> {
                     distrust(current);
-                    var unused = logIn(member);
+                    var _ = logIn(member);
                 });
             }
         }

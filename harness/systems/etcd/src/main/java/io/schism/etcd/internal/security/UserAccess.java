@@ -78,7 +78,7 @@ public final class UserAccess {
                     .orElse("");
             prefix = new UserRights(channel, user).prefix(requestedPrefix);
             showsStatus = UserRights.isPermitted(() -> {
-                var unused = EtcdMembers.status(channel);
+                var _ = EtcdMembers.status(channel);
             });
         }
         entrances.put(address, entrance);

@@ -58,7 +58,7 @@ final class UserRights {
     private boolean isRoot() {
         try {
             return isPermitted(() -> {
-                var unused = channel.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
+                var _ = channel.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
             });
         } catch (StoreException e) {
             String error = String.valueOf(e.getMessage());
@@ -91,7 +91,7 @@ final class UserRights {
                                 .setRangeEnd(Bytes.prefixEnd(prefix))))
                 .build();
         return isPermitted(() -> {
-            var unused = channel.call(KVGrpc.getTxnMethod(), request);
+            var _ = channel.call(KVGrpc.getTxnMethod(), request);
         });
     }
 

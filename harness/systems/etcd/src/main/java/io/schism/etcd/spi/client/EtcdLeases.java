@@ -191,7 +191,7 @@ public final class EtcdLeases implements Leases {
         List<LeaseRevokeRequest> requests = leases.stream()
                 .map(lease -> LeaseRevokeRequest.newBuilder().setID(lease).build())
                 .toList();
-        var unused = channel.callAll(LeaseGrpc.getLeaseRevokeMethod(), requests, EtcdLeases::ignoreNotFound);
+        var _ = channel.callAll(LeaseGrpc.getLeaseRevokeMethod(), requests, EtcdLeases::ignoreNotFound);
     }
 
     private static LeaseRevokeResponse ignoreNotFound(StoreException failure) {
@@ -204,6 +204,6 @@ public final class EtcdLeases implements Leases {
 
     @Override
     public void put(String key, String value, long lease) {
-        var unused = channel.call(KVGrpc.getPutMethod(), StoreRpcs.put(new Put(key, value, lease, false)));
+        var _ = channel.call(KVGrpc.getPutMethod(), StoreRpcs.put(new Put(key, value, lease, false)));
     }
 }

@@ -115,7 +115,7 @@ public enum OptionalApi {
         try (GrpcWatchStream stream = GrpcWatchStream.open(channel, List.of(watch))) {
             for (int i = 0; i < PROGRESS_ATTEMPTS; i++) {
                 stream.requestProgress();
-                var unused = store.execute(new Get(key));
+                var _ = store.execute(new Get(key));
                 if (stream.next(PROGRESS_WAIT).isPresent()) {
                     return true;
                 }

@@ -75,7 +75,7 @@ public final class RangeStream implements StreamingStore {
 
     /** Concatenates the chunks. Only the last chunk carries the revision. */
     static GetResult merge(List<RangeResponse> chunks) {
-        RangeResponse last = chunks.isEmpty() ? RangeResponse.getDefaultInstance() : chunks.get(chunks.size() - 1);
+        RangeResponse last = chunks.isEmpty() ? RangeResponse.getDefaultInstance() : chunks.getLast();
         if (!last.hasHeader()) {
             throw incomplete();
         }

@@ -36,7 +36,7 @@ final class ScriptedStream implements WatchSource {
         // Periodic notifications would cover for progress requests that the member ignores.
         WatchCreateRequest silent = watch.toBuilder().setProgressNotify(false).build();
         try {
-            var unused = EtcdMembers.status(channel); // connects, so that no step waits in the client
+            var _ = EtcdMembers.status(channel); // connects, so that no step waits in the client
             script.forEach(step -> perform(step, silent));
         } catch (RuntimeException e) {
             close();

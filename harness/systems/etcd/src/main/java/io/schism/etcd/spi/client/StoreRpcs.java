@@ -193,7 +193,7 @@ public final class StoreRpcs {
                 .filter(Event::hasPrevKv)
                 .map(event -> entry(event.getPrevKv()))
                 .toList();
-        return new WatchResponse(changes.get(changes.size() - 1).modRevision(), changes, previous);
+        return new WatchResponse(changes.getLast().modRevision(), changes, previous);
     }
 
     // Requests

@@ -287,7 +287,7 @@ public final class EtcdSettings {
                         "the setting " + name + " names a file or a host; use the setting flag=--NAME=VALUE");
             }
         }
-        var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));
+        var _ = EtcdFeature.parse(settings.get(FEATURE_GATES));
         return settings;
     }
 

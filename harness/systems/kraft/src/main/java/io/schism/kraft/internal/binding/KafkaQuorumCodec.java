@@ -61,33 +61,47 @@ public final class KafkaQuorumCodec implements QuorumCodec {
     }
 
     private static Optional<Request> request(Header header, ApiMessage body) {
-        if (body instanceof VoteRequestData vote) {
-            return first(vote.topics())
-                    .flatMap(topic -> first(topic.partitions()))
-                    .map(data -> new Request(
-                            header,
-                            Accessors.find(data, Boolean.class, "preVote").orElse(false) ? Call.PRE_VOTE : Call.VOTE,
-                            Accessors.get(data, Integer.class, "replicaId", "candidateId"),
-                            Accessors.get(data, Integer.class, "replicaEpoch", "candidateEpoch"),
-                            new LogEnd(data.lastOffset(), data.lastOffsetEpoch()),
-                            0));
-        } else if (body instanceof BeginQuorumEpochRequestData begin) {
-            return first(begin.topics())
-                    .flatMap(topic -> first(topic.partitions()))
-                    .map(data ->
-                            new Request(header, Call.BEGIN_EPOCH, data.leaderId(), data.leaderEpoch(), LogEnd.NONE, 0));
-        } else if (body instanceof EndQuorumEpochRequestData end) {
-            return first(end.topics())
-                    .flatMap(topic -> first(topic.partitions()))
-                    .map(data ->
-                            new Request(header, Call.END_EPOCH, data.leaderId(), data.leaderEpoch(), LogEnd.NONE, 0));
-        } else if (body instanceof FetchSnapshotRequestData fetch) {
-            return first(fetch.topics())
-                    .flatMap(topic -> first(topic.partitions()))
-                    .map(data -> new Request(
-                            header, Call.FETCH_SNAPSHOT, fetch.replicaId(), data.currentLeaderEpoch(), LogEnd.NONE, 0));
+        switch (body) {
+            case VoteRequestData vote -> {
+                return first(vote.topics())
+                        .flatMap(topic -> first(topic.partitions()))
+                        .map(data -> new Request(
+                                header,
+                                Accessors.find(data, Boolean.class, "preVote").orElse(false)
+                                        ? Call.PRE_VOTE
+                                        : Call.VOTE,
+                                Accessors.get(data, Integer.class, "replicaId", "candidateId"),
+                                Accessors.get(data, Integer.class, "replicaEpoch", "candidateEpoch"),
+                                new LogEnd(data.lastOffset(), data.lastOffsetEpoch()),
+                                0));
+            }
+            case BeginQuorumEpochRequestData begin -> {
+                return first(begin.topics())
+                        .flatMap(topic -> first(topic.partitions()))
+                        .map(data -> new Request(
+                                header, Call.BEGIN_EPOCH, data.leaderId(), data.leaderEpoch(), LogEnd.NONE, 0));
+            }
+            case EndQuorumEpochRequestData end -> {
+                return first(end.topics())
+                        .flatMap(topic -> first(topic.partitions()))
+                        .map(data -> new Request(
+                                header, Call.END_EPOCH, data.leaderId(), data.leaderEpoch(), LogEnd.NONE, 0));
+            }
+            case FetchSnapshotRequestData fetch -> {
+                return first(fetch.topics())
+                        .flatMap(topic -> first(topic.partitions()))
+                        .map(data -> new Request(
+                                header,
+                                Call.FETCH_SNAPSHOT,
+                                fetch.replicaId(),
+                                data.currentLeaderEpoch(),
+                                LogEnd.NONE,
+                                0));
+            }
+            default -> {
+                return fetch(header, (FetchRequestData) body);
+            }
         }
-        return fetch(header, (FetchRequestData) body);
     }
 
     /** The version decides which of two fields names the topic, and which the replica. */
@@ -121,26 +135,33 @@ public final class KafkaQuorumCodec implements QuorumCodec {
     }
 
     private static Optional<Response> response(ApiMessage body) {
-        if (body instanceof VoteResponseData vote) {
-            return first(vote.topics())
-                    .flatMap(topic -> first(topic.partitions()))
-                    .map(data -> new Reply(data.leaderEpoch(), data.errorCode() == 0 && data.voteGranted()));
-        } else if (body instanceof BeginQuorumEpochResponseData begin) {
-            return first(begin.topics())
-                    .flatMap(topic -> first(topic.partitions()))
-                    .map(data -> new Reply(data.leaderEpoch(), data.errorCode() == 0));
-        } else if (body instanceof EndQuorumEpochResponseData end) {
-            return first(end.topics())
-                    .flatMap(topic -> first(topic.partitions()))
-                    .map(data -> new Reply(data.leaderEpoch(), data.errorCode() == 0));
-        } else if (body instanceof FetchSnapshotResponseData fetch) {
-            return first(fetch.topics())
-                    .flatMap(topic -> first(topic.partitions()))
-                    .map(KafkaQuorumCodec::snapshotPart);
+        switch (body) {
+            case VoteResponseData vote -> {
+                return first(vote.topics())
+                        .flatMap(topic -> first(topic.partitions()))
+                        .map(data -> new Reply(data.leaderEpoch(), data.errorCode() == 0 && data.voteGranted()));
+            }
+            case BeginQuorumEpochResponseData begin -> {
+                return first(begin.topics())
+                        .flatMap(topic -> first(topic.partitions()))
+                        .map(data -> new Reply(data.leaderEpoch(), data.errorCode() == 0));
+            }
+            case EndQuorumEpochResponseData end -> {
+                return first(end.topics())
+                        .flatMap(topic -> first(topic.partitions()))
+                        .map(data -> new Reply(data.leaderEpoch(), data.errorCode() == 0));
+            }
+            case FetchSnapshotResponseData fetch -> {
+                return first(fetch.topics())
+                        .flatMap(topic -> first(topic.partitions()))
+                        .map(KafkaQuorumCodec::snapshotPart);
+            }
+            default -> {
+                return first(((FetchResponseData) body).responses())
+                        .flatMap(topic -> first(topic.partitions()))
+                        .map(KafkaQuorumCodec::fetched);
+            }
         }
-        return first(((FetchResponseData) body).responses())
-                .flatMap(topic -> first(topic.partitions()))
-                .map(KafkaQuorumCodec::fetched);
     }
 
     private static Response fetched(FetchResponseData.PartitionData data) {

@@ -40,7 +40,7 @@ public final class ControllerMain {
 
     private static void exitAtEndOfInput() {
         try {
-            var unused = System.in.readAllBytes();
+            var _ = System.in.readAllBytes();
         } catch (IOException e) {
             // The harness is gone either way.
         }

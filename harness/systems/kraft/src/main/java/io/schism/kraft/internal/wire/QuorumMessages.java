@@ -12,6 +12,7 @@ import io.schism.kraft.internal.wire.QuorumCodec.Reply;
 import io.schism.kraft.internal.wire.QuorumCodec.Request;
 import io.schism.kraft.internal.wire.QuorumCodec.Response;
 import io.schism.kraft.internal.wire.QuorumCodec.SnapshotComplete;
+import io.schism.kraft.internal.wire.QuorumCodec.SnapshotPending;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -50,24 +51,26 @@ final class QuorumMessages {
 
     static RaftMessage response(Response response, Request request, String from, String to) {
         RaftMessage append = RaftMessage.of(MessageType.APPEND, from, to, response.epoch());
-        if (response instanceof Reply reply) {
-            return RaftMessage.of(replyTo(request.call()), from, to, reply.epoch())
-                    .withRejected(!reply.accepted());
-        } else if (response instanceof Fetched fetched) {
-            long end = request.log().offset();
-            return append.at(request.log().epoch(), end)
-                    .withCommit(fetched.highWatermark())
-                    .withEntries(entries(fetched.batches()).stream()
-                            .filter(entry -> entry.index() > end)
-                            .toList());
-        } else if (response instanceof Diverged diverged) {
-            // Like an append, it makes the follower give up entries that it has acknowledged to an earlier leader.
-            return append.at(0, diverged.endOffset()).withCommit(diverged.highWatermark());
-        } else if (response instanceof SnapshotComplete last) {
-            return RaftMessage.of(MessageType.SNAPSHOT, from, to, last.epoch())
-                    .at(last.snapshot().epoch(), last.snapshot().offset());
-        }
-        return RaftMessage.of(MessageType.HEARTBEAT, from, to, response.epoch());
+        return switch (response) {
+            case Reply reply ->
+                RaftMessage.of(replyTo(request.call()), from, to, reply.epoch()).withRejected(!reply.accepted());
+            case Fetched fetched -> {
+                long end = request.log().offset();
+                yield append.at(request.log().epoch(), end)
+                        .withCommit(fetched.highWatermark())
+                        .withEntries(entries(fetched.batches()).stream()
+                                .filter(entry -> entry.index() > end)
+                                .toList());
+            }
+            case Diverged diverged -> {
+                // Like an append, it makes the follower give up entries that it has acknowledged to an earlier leader.
+                yield append.at(0, diverged.endOffset()).withCommit(diverged.highWatermark());
+            }
+            case SnapshotComplete last ->
+                RaftMessage.of(MessageType.SNAPSHOT, from, to, last.epoch())
+                        .at(last.snapshot().epoch(), last.snapshot().offset());
+            case SnapshotPending _ -> RaftMessage.of(MessageType.HEARTBEAT, from, to, response.epoch());
+        };
     }
 
     private static MessageType replyTo(Call call) {

@@ -366,7 +366,7 @@ public final class ReplicatedLog implements Checker {
             }
             List<Integer> chain = ReadCycles.find(history, writers);
             if (!chain.isEmpty()) {
-                boolean closed = chain.get(0).equals(chain.get(chain.size() - 1));
+                boolean closed = chain.get(0).equals(chain.getLast());
                 Anomaly anomaly = Anomaly.of(closed ? "G1c" : "G1c-realtime");
                 findings.add(
                         anomaly,

@@ -91,7 +91,7 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
                     leader,
                     timeout);
             isSetUp = true;
-            var unused = Readiness.await(environment, this, timeout);
+            var _ = Readiness.await(environment, this, timeout);
         }
     }
 

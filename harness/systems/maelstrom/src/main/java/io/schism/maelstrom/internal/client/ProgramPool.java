@@ -72,7 +72,7 @@ final class ProgramPool {
         try {
             while (everInitialized.getCount() > 0 && !closed && !deadline.passed()) {
                 startProcess();
-                var unused = everInitialized.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = everInitialized.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

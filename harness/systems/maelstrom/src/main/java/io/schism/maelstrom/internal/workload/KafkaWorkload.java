@@ -167,7 +167,7 @@ final class KafkaWorkload implements MaelstromWorkload {
         /** Commits offsets on a best-effort basis. A failed commit does not affect the outcome of the poll. */
         private void commit(Map<String, Long> lastOffsets) {
             try {
-                var unused = node.call("commit_offsets", Map.of("offsets", lastOffsets), COMMIT_RESPONSE);
+                var _ = node.call("commit_offsets", Map.of("offsets", lastOffsets), COMMIT_RESPONSE);
             } catch (io.schism.workloads.client.StoreException ignored) {
                 // A later poll will commit again.
             }

@@ -185,7 +185,7 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
     /** An entry is committed only once its state machine data has been written and flushed. */
     private void flushData(List<CommittedEntry> batch) throws ExecutionException, InterruptedException {
         if (!dataWrites.isEmpty() && !batch.isEmpty()) {
-            dataWrites.add(stateMachine.data().flush(batch.get(batch.size() - 1).index()));
+            dataWrites.add(stateMachine.data().flush(batch.getLast().index()));
             CompletableFuture.allOf(dataWrites.toArray(CompletableFuture<?>[]::new))
                     .get();
             dataWrites.clear();

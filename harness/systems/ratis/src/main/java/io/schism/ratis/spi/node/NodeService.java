@@ -43,7 +43,7 @@ final class NodeService implements BindableService {
     }
 
     private void call(byte[] request, StreamObserver<byte[]> observer) {
-        var unused = handler.apply(Wire.request(request)).whenComplete((reply, failure) -> {
+        var _ = handler.apply(Wire.request(request)).whenComplete((reply, failure) -> {
             Reply response = failure == null ? reply : new Reply.Failure(Kind.OTHER, failure.toString());
             observer.onNext(Wire.encode(response));
             observer.onCompleted();

@@ -54,51 +54,41 @@ final class RequestRouter {
 
     CompletableFuture<Reply> handle(Request request) {
         try {
-            if (request instanceof Request.Inspect inspect) {
-                return CompletableFuture.completedFuture(new Reply.Status(server.report(inspect.index())));
-            }
-            if (request instanceof Request.Execute ask && Route.of(ask.command()) == Route.LOCAL) {
-                return CompletableFuture.completedFuture(server.readLocally(ask.command()));
-            }
-            if (request instanceof Request.State) {
-                return CompletableFuture.completedFuture(server.state());
-            }
-            if (request instanceof Request.TakeSnapshot) {
-                return server.takeSnapshot();
-            }
-            if (request instanceof Request.TransferLeadership move) {
-                return server.transferLeadership(move.node());
-            }
-            if (request instanceof Request.Members) {
-                return CompletableFuture.completedFuture(server.members());
-            }
-            if (request instanceof Request.ChangeMembers change) {
-                return server.change(change);
-            }
-            if (request instanceof Request.Reconfigure) {
-                return server.reconfigure();
-            }
-            if (request instanceof Request.Attempt attempt) {
-                return server.attempt(attempt);
-            }
-            Request.Execute execute = (Request.Execute) request;
-            Call call = new Call(execute);
-            if (call.forwarded) {
-                return run(call);
-            }
-            long deadline = System.nanoTime() + leaderWaitTimeout.toNanos();
-            if (idempotent && !call.readOnly) {
-                Request.Attempt first = new Request.Attempt(
-                        execute.command(),
-                        client,
-                        calls.incrementAndGet(),
-                        server.info().getLastAppliedIndex());
-                return attempt(first, false, Context.current(), deadline);
-            }
-            return runWithRetries(call, Context.current(), deadline);
+            return switch (request) {
+                case Request.Inspect inspect ->
+                    CompletableFuture.completedFuture(new Reply.Status(server.report(inspect.index())));
+                case Request.Execute ask
+                when Route.of(ask.command()) == Route.LOCAL ->
+                    CompletableFuture.completedFuture(server.readLocally(ask.command()));
+                case Request.State _ -> CompletableFuture.completedFuture(server.state());
+                case Request.TakeSnapshot _ -> server.takeSnapshot();
+                case Request.TransferLeadership move -> server.transferLeadership(move.node());
+                case Request.Members _ -> CompletableFuture.completedFuture(server.members());
+                case Request.ChangeMembers change -> server.change(change);
+                case Request.Reconfigure _ -> server.reconfigure();
+                case Request.Attempt attempt -> server.attempt(attempt);
+                case Request.Execute execute -> execute(execute);
+            };
         } catch (IOException e) {
             return failed(Kind.OTHER, e.toString());
         }
+    }
+
+    private CompletableFuture<Reply> execute(Request.Execute execute) throws IOException {
+        Call call = new Call(execute);
+        if (call.forwarded) {
+            return run(call);
+        }
+        long deadline = System.nanoTime() + leaderWaitTimeout.toNanos();
+        if (idempotent && !call.readOnly) {
+            Request.Attempt first = new Request.Attempt(
+                    execute.command(),
+                    client,
+                    calls.incrementAndGet(),
+                    server.info().getLastAppliedIndex());
+            return attempt(first, false, Context.current(), deadline);
+        }
+        return runWithRetries(call, Context.current(), deadline);
     }
 
     /** A read or write, with the request that forwards it to the leader. */
@@ -136,7 +126,7 @@ final class RequestRouter {
         return send(write, leader).thenCompose(reply -> {
             if (!(reply instanceof Reply.Failure failure)) {
                 for (Request.Attempt earlier : succeeded(write, term)) {
-                    var unused = later(Context.ROOT, () -> send(earlier, leader));
+                    var _ = later(Context.ROOT, () -> send(earlier, leader));
                 }
                 return CompletableFuture.completedFuture(reply);
             }
@@ -181,7 +171,7 @@ final class RequestRouter {
 
     private CompletableFuture<Reply> later(Context caller, Callable<CompletableFuture<Reply>> retry) {
         CompletableFuture<CompletableFuture<Reply>> started = new CompletableFuture<>();
-        var unused = timer.schedule(
+        var _ = timer.schedule(
                 caller.wrap(() -> {
                     try {
                         started.complete(retry.call());
@@ -220,7 +210,7 @@ final class RequestRouter {
      * indeterminate, because it may have been proposed.
      */
     private void failOnLeaderChange(RaftPeerId leader, boolean readOnly, CompletableFuture<Reply> reply) {
-        var unused = timer.schedule(
+        var _ = timer.schedule(
                 () -> {
                     if (reply.isDone()) {
                         return;

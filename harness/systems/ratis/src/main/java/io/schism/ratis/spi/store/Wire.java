@@ -21,44 +21,38 @@ public final class Wire {
 
     public static byte[] encode(Request request) {
         return toBytes(out -> {
-            if (request instanceof Request.Inspect inspect) {
-                out.writeByte(1);
-                out.writeLong(inspect.index());
-            }
-            if (request instanceof Request.Execute execute) {
-                out.writeByte(0);
-                out.writeBoolean(execute.forwarded());
-                out.write(execute.command());
-            }
-            if (request instanceof Request.Attempt attempt) {
-                out.writeByte(7);
-                out.writeLong(attempt.client().getMostSignificantBits());
-                out.writeLong(attempt.client().getLeastSignificantBits());
-                out.writeLong(attempt.call());
-                out.writeLong(attempt.after());
-                out.write(attempt.command());
-            }
-            if (request instanceof Request.Reconfigure) {
-                out.writeByte(8);
-            }
-            if (request instanceof Request.State) {
-                out.writeByte(2);
-            }
-            if (request instanceof Request.TakeSnapshot) {
-                out.writeByte(3);
-            }
-            if (request instanceof Request.TransferLeadership move) {
-                out.writeByte(4);
-                write(out, move.node());
-            }
-            if (request instanceof Request.Members) {
-                out.writeByte(5);
-            }
-            if (request instanceof Request.ChangeMembers change) {
-                out.writeByte(6);
-                write(out, change.added());
-                write(out, change.address());
-                write(out, change.removed());
+            switch (request) {
+                case Request.Inspect inspect -> {
+                    out.writeByte(1);
+                    out.writeLong(inspect.index());
+                }
+                case Request.Execute execute -> {
+                    out.writeByte(0);
+                    out.writeBoolean(execute.forwarded());
+                    out.write(execute.command());
+                }
+                case Request.Attempt attempt -> {
+                    out.writeByte(7);
+                    out.writeLong(attempt.client().getMostSignificantBits());
+                    out.writeLong(attempt.client().getLeastSignificantBits());
+                    out.writeLong(attempt.call());
+                    out.writeLong(attempt.after());
+                    out.write(attempt.command());
+                }
+                case Request.Reconfigure _ -> out.writeByte(8);
+                case Request.State _ -> out.writeByte(2);
+                case Request.TakeSnapshot _ -> out.writeByte(3);
+                case Request.TransferLeadership move -> {
+                    out.writeByte(4);
+                    write(out, move.node());
+                }
+                case Request.Members _ -> out.writeByte(5);
+                case Request.ChangeMembers change -> {
+                    out.writeByte(6);
+                    write(out, change.added());
+                    write(out, change.address());
+                    write(out, change.removed());
+                }
             }
         });
     }
@@ -83,33 +77,35 @@ public final class Wire {
 
     public static byte[] encode(Reply reply) {
         return toBytes(out -> {
-            if (reply instanceof Reply.Status status) {
-                out.writeByte(1);
-                write(out, status.report());
-            }
-            if (reply instanceof Reply.Failure failure) {
-                out.writeByte(2);
-                out.writeByte(failure.kind().ordinal());
-                write(out, failure.message());
-            }
-            if (reply instanceof Reply.Result result) {
-                out.writeByte(0);
-                out.write(result.response());
-            }
-            if (reply instanceof Reply.StateDump saved) {
-                out.writeByte(5);
-                out.write(saved.state());
-            }
-            if (reply instanceof Reply.Done done) {
-                out.writeByte(3);
-                out.writeLong(done.index());
-            }
-            if (reply instanceof Reply.MemberList memberList) {
-                out.writeByte(4);
-                write(out, memberList.members());
-                write(out, memberList.oldMembers());
-                out.writeLong(memberList.index());
-                out.writeLong(memberList.applied());
+            switch (reply) {
+                case Reply.Status status -> {
+                    out.writeByte(1);
+                    write(out, status.report());
+                }
+                case Reply.Failure failure -> {
+                    out.writeByte(2);
+                    out.writeByte(failure.kind().ordinal());
+                    write(out, failure.message());
+                }
+                case Reply.Result result -> {
+                    out.writeByte(0);
+                    out.write(result.response());
+                }
+                case Reply.StateDump saved -> {
+                    out.writeByte(5);
+                    out.write(saved.state());
+                }
+                case Reply.Done done -> {
+                    out.writeByte(3);
+                    out.writeLong(done.index());
+                }
+                case Reply.MemberList memberList -> {
+                    out.writeByte(4);
+                    write(out, memberList.members());
+                    write(out, memberList.oldMembers());
+                    out.writeLong(memberList.index());
+                    out.writeLong(memberList.applied());
+                }
             }
         });
     }

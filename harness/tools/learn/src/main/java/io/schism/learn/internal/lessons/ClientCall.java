@@ -132,19 +132,28 @@ record ClientCall(
     }
 
     private static String describe(StoreRequest request) {
-        if (request instanceof Put put) {
-            return put.key() + " := " + shown(put.value());
-        } else if (request instanceof Get get) {
-            return "read " + get.keys();
-        } else if (request instanceof Grant grant) {
-            return "lease for " + grant.seconds() + " s";
-        } else if (request instanceof Changes watch) {
-            return "watch from revision " + watch.from();
-        } else if (request instanceof Txn txn && txn.otherwise().isEmpty()) {
-            String condition = join(txn.comparisons(), ClientCall::condition);
-            return (condition.isEmpty() ? "" : "if " + condition + ": ") + join(txn.then(), ClientCall::describe);
-        }
-        return request.toString();
+        return switch (request) {
+            case Put put -> put.key() + " := " + shown(put.value());
+            case Get get -> "read " + get.keys();
+            case Grant grant -> "lease for " + grant.seconds() + " s";
+            case Changes watch -> "watch from revision " + watch.from();
+            case Txn txn
+            when txn.otherwise().isEmpty() -> {
+                String condition = join(txn.comparisons(), ClientCall::condition);
+                yield (condition.isEmpty() ? "" : "if " + condition + ": ") + join(txn.then(), ClientCall::describe);
+            }
+            case StoreRequest.Txn _,
+                    StoreRequest.Append _,
+                    StoreRequest.Delete _,
+                    StoreRequest.KeepAlive _,
+                    StoreRequest.Revoke _,
+                    StoreRequest.ListLeases _,
+                    StoreRequest.Compact _,
+                    StoreRequest.Acquire _,
+                    StoreRequest.Release _,
+                    StoreRequest.Leader _,
+                    StoreRequest.Proclaim _ -> request.toString();
+        };
     }
 
     private static String condition(Comparison comparison) {

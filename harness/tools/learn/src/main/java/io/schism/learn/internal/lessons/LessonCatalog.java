@@ -72,7 +72,7 @@ public final class LessonCatalog {
         for (String language : Lesson.LANGUAGES) {
             // The translation of a built-in lesson does not fit one that replaces it.
             text(number + "." + language + ".md")
-                    .filter(unused -> own(number + ".md").isEmpty()
+                    .filter(_ -> own(number + ".md").isEmpty()
                             || own(number + "." + language + ".md").isPresent())
                     .ifPresent(markdown -> texts.put(language, new LessonFile(markdown).texts()));
         }

@@ -56,7 +56,7 @@ final class LabClient {
     /** Sends writes without waiting for them. */
     void submit(String node, int count) {
         for (int i = 0; i < count; i++) {
-            var unused = cluster.write(node, cluster.newKey());
+            var _ = cluster.write(node, cluster.newKey());
         }
     }
 

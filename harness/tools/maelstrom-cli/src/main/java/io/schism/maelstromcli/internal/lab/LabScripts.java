@@ -248,7 +248,7 @@ final class LabScripts {
                     + " figure-8");
         }
         // Some heartbeats carry no commit index, so give the leader an entry to send.
-        var unused = cluster.write(name, cluster.newKey());
+        var _ = cluster.write(name, cluster.newKey());
         awaitReaction(again, ack);
         cluster.awaitSent(
                 name + " to send its commit index in an append",

@@ -120,7 +120,7 @@ public final class LabSearch {
         List<Played> trials = endings.stream().map(CompletableFuture::join).toList();
         Played[] best = {trials.stream().reduce(failure, this::keepShorter)};
         StepPlayer rest = best[0].player();
-        var unused = DeltaDebugging.of(range(0, rest.played()), kept -> {
+        var _ = DeltaDebugging.of(range(0, rest.played()), kept -> {
             if (over.getAsBoolean()) {
                 return false;
             }

@@ -34,7 +34,7 @@ public record LabViolation(
     }
 
     private static LabViolation ofSteps(String rule, String statement, String what, List<Step> steps) {
-        long time = steps.get(steps.size() - 1).time();
+        long time = steps.getLast().time();
         String sentence = what + ", at " + Formats.timestamp(time) + ".";
         return new LabViolation(Anomaly.of(rule), "Raft rule " + rule + " broken", sentence, statement, steps, time);
     }

@@ -237,7 +237,7 @@ public final class RaftLab {
     private CheckResult startAndPlay(Script script, Database system, Environment environment, LabCluster cluster) {
         try {
             environment.start(system);
-            var unused = Readiness.await(environment, system, READY_TIMEOUT);
+            var _ = Readiness.await(environment, system, READY_TIMEOUT);
         } catch (EnvironmentException e) {
             return CheckResult.unknown(
                     SCRIPT, String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
@@ -333,7 +333,7 @@ public final class RaftLab {
         }
         List<String> notes = new ArrayList<>(List.of(labCase.summary() + " (Raft paper " + labCase.section() + ")"));
         notes.addAll(explanations);
-        var unused = new CheckedRun(
+        var _ = new CheckedRun(
                         new RunRecord(info, recorded.history(), recorded.faults(), result, notes, recorded.roles()),
                         HistoryArchive.of(recorded.history()),
                         Optional.of(plugins.system(SYSTEM)),

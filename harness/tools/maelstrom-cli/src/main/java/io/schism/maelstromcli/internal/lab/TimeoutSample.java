@@ -104,7 +104,7 @@ final class TimeoutSample {
         if (pairs.size() < PAIRS || equal.size() < EQUAL_SHARE * pairs.size()) {
             return Optional.empty();
         }
-        Pair last = equal.get(equal.size() - 1);
+        Pair last = equal.getLast();
         return Optional.of(TimerRule.TIMEOUT_RANDOM.violation(
                 "%s in %s of %s pairs, such as %s and %s"
                         .formatted(

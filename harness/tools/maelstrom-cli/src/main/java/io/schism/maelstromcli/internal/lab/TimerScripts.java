@@ -349,7 +349,7 @@ final class TimerScripts {
             if (test.test(request)
                     && (rounds.isEmpty()
                             || request.type() == PRE_VOTE
-                            || request.term() > rounds.get(rounds.size() - 1).term())) {
+                            || request.term() > rounds.getLast().term())) {
                 rounds.add(request);
             }
         }

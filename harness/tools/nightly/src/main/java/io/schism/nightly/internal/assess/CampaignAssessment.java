@@ -280,7 +280,7 @@ public final class CampaignAssessment {
             String absence = "did not occur"
                     + (seen.isEmpty()
                             ? ", here or in an earlier campaign"
-                            : "; last seen in campaign " + seen.get(seen.size() - 1));
+                            : "; last seen in campaign " + seen.getLast());
             if (entry.expired(gate.today())) {
                 String note = "expired on " + entry.until() + " and " + (occurred ? "still occurs" : absence);
                 stale.add(new StaleEntry(entry.id(), "expired", note, entry.reason()));

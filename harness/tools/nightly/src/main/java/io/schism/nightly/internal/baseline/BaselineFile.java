@@ -167,7 +167,7 @@ public final class BaselineFile {
     }
 
     private static void requireFault(Plugins plugins, String fault) {
-        var unused = MatrixFile.lookUp(plugins.faults(), FaultLabel.parse(fault));
+        var _ = MatrixFile.lookUp(plugins.faults(), FaultLabel.parse(fault));
     }
 
     /**

@@ -314,7 +314,7 @@ public final class DiskBudget {
         try {
             Optional<OwnedRun> owned = OwnedRun.of(run);
             if (owned.isPresent()) {
-                var unused = prune(owned.get(), DiskBudget::isSummary);
+                var _ = prune(owned.get(), DiskBudget::isSummary);
             }
         } catch (IOException | UncheckedIOException e) {
             progress.accept("cannot free disk space in " + run + ": " + e.getMessage());

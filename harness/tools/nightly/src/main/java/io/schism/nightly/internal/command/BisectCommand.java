@@ -107,7 +107,7 @@ public final class BisectCommand extends Subcommand {
             throw new UsageException("--binaries selects the versions; omit --compose and --image");
         }
         // A binary takes the place of the image in the file of --from.
-        return FromFile.resolveForReplay(given.with(TestKey.BINARY, binaries.get(binaries.size() - 1)), plugins())
+        return FromFile.resolveForReplay(given.with(TestKey.BINARY, binaries.getLast()), plugins())
                 .without(TestKey.BINARY);
     }
 

@@ -321,7 +321,7 @@ public final class Campaign {
         }
         scheduler.finish();
         completedRuns += scheduler.completedRuns();
-        var unused = triage.continueUndecided(gate);
+        var _ = triage.continueUndecided(gate);
         shrinker.shrinkRemainingFailures(report(inProgressStatus(), true));
         if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
             executor.canary(gate, () -> time.fitsBeforeDeadline(time.neededForCanary()));

@@ -73,7 +73,7 @@ final class JobScheduler {
     }
 
     private CampaignJob job(int number) {
-        return jobs.computeIfAbsent(number, unused -> {
+        return jobs.computeIfAbsent(number, _ -> {
             Path directory = campaignDirectory.path().resolve(JOBS).resolve(Integer.toString(number));
             return new CampaignJob(executor.firstJob().runner().sibling(directory), CampaignDirectory.at(directory));
         });

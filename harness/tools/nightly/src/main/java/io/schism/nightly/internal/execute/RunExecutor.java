@@ -150,7 +150,7 @@ final class RunExecutor {
         List<CampaignRun> attempts = attempts().getOrDefault(purpose, List.of());
         return recorder.adapterFailure().isEmpty()
                 && needsAttempt(attempts, gate)
-                && (attempts.size() == 1 || !triage.isInconclusiveOnReference(attempts.get(attempts.size() - 1), gate));
+                && (attempts.size() == 1 || !triage.isInconclusiveOnReference(attempts.getLast(), gate));
     }
 
     /** Returns the test that was attempted for a purpose before an interruption. Steering would now choose another. */
@@ -170,7 +170,7 @@ final class RunExecutor {
     }
 
     private boolean needsAttempt(List<CampaignRun> attempts, Gate gate) {
-        CampaignRun last = attempts.get(attempts.size() - 1);
+        CampaignRun last = attempts.getLast();
         boolean onlyOnBuild = triage.isComparable(last) && !last.inconclusiveOnReference();
         return gate.retries(last) && attempts.size() < (onlyOnBuild ? MAX_COMPARED_ATTEMPTS : MAX_ATTEMPTS);
     }

@@ -188,7 +188,7 @@ final class RunRecorder {
         }
         job.release();
         Runner process = job.runner();
-        var unused = process.run(
+        var _ = process.run(
                 planned.command(),
                 planned.test().without(TestKey.AGAINST).with(TestKey.TIME_LIMIT, Duration.ofSeconds(1)));
         return !process.rejectedArguments();

@@ -151,13 +151,13 @@ record Kubectl(List<String> program, String context, String namespace) {
                 .thenCombine(errors, (text, error) -> new Result(process.exitValue(), text, error))
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         for (CompletableFuture<String> stream : List.of(output, errors)) {
-            var unused = stream.exceptionally(exceeded -> {
+            var _ = stream.exceptionally(exceeded -> {
                 result.completeExceptionally(exceeded);
                 return "";
             });
         }
         // The write blocks once the pipe is full, for as long as kubectl does not read.
-        var unused = DaemonThread.start("schism-kubectl", () -> {
+        var _ = DaemonThread.start("schism-kubectl", () -> {
             try (OutputStream in = process.getOutputStream()) {
                 in.write(input.getBytes(StandardCharsets.UTF_8));
             } catch (IOException exitedEarly) {
@@ -180,7 +180,7 @@ record Kubectl(List<String> program, String context, String namespace) {
     /** Reads a stream to its end on another thread. The result is empty if reading fails, and a {@link LimitExceededException} if there is too much. */
     static CompletableFuture<String> readAsync(InputStream stream) {
         CompletableFuture<String> text = new CompletableFuture<>();
-        var unused = DaemonThread.start("schism-kubectl", () -> {
+        var _ = DaemonThread.start("schism-kubectl", () -> {
             try {
                 text.complete(BoundedInput.text(stream, InputLimit.PROGRAM_OUTPUT, "the output of kubectl"));
             } catch (LimitExceededException e) {

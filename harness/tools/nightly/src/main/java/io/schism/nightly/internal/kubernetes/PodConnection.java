@@ -36,7 +36,7 @@ final class PodConnection {
                 "--connect");
         errors = Kubectl.readAsync(kubectl.getErrorStream())
                 .exceptionally(exceeded -> String.valueOf(exceeded.getMessage()));
-        var unused = DaemonThread.start("schism-pod-" + pod, () -> {
+        var _ = DaemonThread.start("schism-pod-" + pod, () -> {
             try {
                 ended.complete(follow(client, stays));
             } catch (RuntimeException | Error e) {
@@ -73,7 +73,7 @@ final class PodConnection {
         } catch (IOException exited) {
             // There is nothing left to deliver it to.
         }
-        var unused = kubectl.onExit()
+        var _ = kubectl.onExit()
                 .completeOnTimeout(kubectl, EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
         kill();
@@ -108,7 +108,7 @@ final class PodConnection {
     /** Breaks the connection, and waits until the client has stopped writing files. */
     void close() {
         kill();
-        var unused = ended.exceptionally(reportedElsewhere -> Optional.empty()).join();
+        var _ = ended.exceptionally(reportedElsewhere -> Optional.empty()).join();
     }
 
     /** Also kills descendants, since kubectl may be a wrapper script whose child would keep the streams open. */

@@ -83,7 +83,7 @@ public final class PodSession {
         } catch (IOException e) {
             throw new EnvironmentException("cannot serve the caller: " + e, e);
         } finally {
-            var unused = directory.heartbeat().toFile().setLastModified(0);
+            var _ = directory.heartbeat().toFile().setLastModified(0);
         }
     }
 

@@ -168,7 +168,7 @@ final class ShardClient {
             }
             lines.stream().limit(Math.max(0, lines.size() - 1)).forEach(progress);
             String error = "in the pod, "
-                    + (lines.isEmpty() ? "schism exited with " + exitCode : lines.get(lines.size() - 1))
+                    + (lines.isEmpty() ? "schism exited with " + exitCode : lines.getLast())
                             .replaceFirst("^schism: ", "");
             throw exitCode == USAGE_ERROR ? new UsageException(error) : new EnvironmentException(error);
         } catch (IOException e) {

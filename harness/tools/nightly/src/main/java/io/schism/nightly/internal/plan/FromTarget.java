@@ -74,8 +74,7 @@ final class FromTarget {
         try {
             if (target.options().has(TestKey.IMAGE)) {
                 String version = target.builds().tested().version();
-                var unused =
-                        system.create(SystemOptions.local(Map.of(), Optional.of(version))); // requires that release
+                var _ = system.create(SystemOptions.local(Map.of(), Optional.of(version))); // requires that release
                 test = test.with(TestKey.BINARY, version);
             }
             return target.exploredWith(FromFile.resolveForLockStep(test, plugins, line -> {}));

@@ -237,7 +237,7 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
     private static List<String> names(List<InputValue> items, Function<String, ?> lookUp) {
         for (InputValue item : items) {
             String name = item.text();
-            var unused = item.interpret(() -> lookUp.apply(name));
+            var _ = item.interpret(() -> lookUp.apply(name));
         }
         return items.stream().map(InputValue::text).toList();
     }

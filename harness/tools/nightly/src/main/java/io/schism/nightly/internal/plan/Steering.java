@@ -82,7 +82,7 @@ public final class Steering {
         return target.offers(PlannedRun.SNAPSHOT_FAULTS)
                 && !target.frequentSnapshots(matrix.plugins()).isEmpty()
                 && matrix.requirements().unmetConditions(runs).contains(Coverage.SNAPSHOT_INSTALLED)
-                && !faults.get(faults.size() - 1).equals(PlannedRun.SNAPSHOT_FAULTS)
+                && !faults.getLast().equals(PlannedRun.SNAPSHOT_FAULTS)
                 && Collections.frequency(faults, PlannedRun.SNAPSHOT_FAULTS) < MAX_ATTEMPTS;
     }
 

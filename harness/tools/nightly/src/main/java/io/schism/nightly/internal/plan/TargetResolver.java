@@ -125,7 +125,7 @@ public final class TargetResolver {
     private static void check(DatabaseProvider type, Entry entry, int index, MatrixFile file, boolean probe) {
         new TreeMap<>(entry.set()).forEach((name, value) -> {
             try {
-                var unused = Settings.of(type.parameters(), Map.of(name, value));
+                var _ = Settings.of(type.parameters(), Map.of(name, value));
             } catch (InputException e) {
                 throw file.invalidSetting(index, name, String.valueOf(e.getMessage()));
             }
@@ -137,7 +137,7 @@ public final class TargetResolver {
             return;
         }
         try {
-            var unused = type.create(SystemOptions.local(entry.set(), entry.version()));
+            var _ = type.create(SystemOptions.local(entry.set(), entry.version()));
         } catch (InputException | EnvironmentException e) {
             throw file.invalid(index, TestKey.BINARY, String.valueOf(e.getMessage()));
         }
@@ -270,7 +270,7 @@ public final class TargetResolver {
                 .filter(workload -> system.capabilities().containsAll(workload.requiredCapabilities()))
                 .toList();
         for (SessionWorkload workload : workloads) {
-            var unused = declared.checkerOptions(workload, entry.set()); // rejects a guarantee that does not apply
+            var _ = declared.checkerOptions(workload, entry.set()); // rejects a guarantee that does not apply
         }
         CampaignTarget target = target(entry, version, workloads, faults);
         unrecognized.ifPresent(error -> progress.accept(target.name() + ": " + error));

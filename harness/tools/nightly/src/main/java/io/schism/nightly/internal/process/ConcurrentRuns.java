@@ -76,7 +76,7 @@ public final class ConcurrentRuns<T> {
         CompletableFuture<T> result =
                 CompletableFuture.supplyAsync(run, work -> DaemonThread.start("schism-job-" + job, work));
         running.put(job, result);
-        var unused = result.whenComplete((value, failure) -> ended.add(job));
+        var _ = result.whenComplete((value, failure) -> ended.add(job));
     }
 
     /** Waits up to a second for a run to end, and samples the pressure. Throws what that run has thrown. */

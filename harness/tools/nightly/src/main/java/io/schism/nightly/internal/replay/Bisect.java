@@ -78,7 +78,7 @@ public final class Bisect {
             Binaries.of(system).unsupportedReason(binary).ifPresent(reason -> {
                 throw new UsageException(reason);
             });
-            var unused = system.create(SystemOptions.local(Map.of(), Optional.of(binary)));
+            var _ = system.create(SystemOptions.local(Map.of(), Optional.of(binary)));
         } catch (InputException | EnvironmentException e) {
             throw new UsageException("--binaries (" + binary + "): " + e.getMessage(), e);
         }
@@ -131,7 +131,7 @@ public final class Bisect {
         if (search.oldestBad().isEmpty()) {
             return search.next().isPresent()
                     ? ended
-                    : "The failure was not reproduced on " + binaries.get(binaries.size() - 1)
+                    : "The failure was not reproduced on " + binaries.getLast()
                             + ". List a version that has it last, or shrink the run so that it fails more often.";
         }
         int bad = search.oldestBad().getAsInt();

@@ -168,7 +168,7 @@ final class CampaignJunit {
             String reason,
             String text,
             List<CampaignRun> shown) {
-        CampaignRun last = runs.get(runs.size() - 1);
+        CampaignRun last = runs.getLast();
         return new Case(
                 group(last),
                 last.workload() + ": " + result,

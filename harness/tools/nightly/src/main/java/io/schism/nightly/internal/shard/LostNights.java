@@ -66,7 +66,7 @@ final class LostNights {
             throws IOException {
         if (caller.reported) {
             // It may have exited with an error before its merge. Its Job has failed for that.
-            var unused = trySalvage(other, salvage);
+            var _ = trySalvage(other, salvage);
         } else {
             addLoss(other, "its caller was lost");
             addLoss(

@@ -247,7 +247,7 @@ public final class RemoteShards implements AutoCloseable {
         return numbers()
                 .filter(other -> other != number)
                 .mapToObj(other -> findings.computeIfAbsent(
-                        other, unused -> CampaignFindings.of(shard(other).runs(), matrix.gate(baseline))))
+                        other, _ -> CampaignFindings.of(shard(other).runs(), matrix.gate(baseline))))
                 .reduce(CampaignFindings.NONE, CampaignFindings::plus)
                 .json();
     }

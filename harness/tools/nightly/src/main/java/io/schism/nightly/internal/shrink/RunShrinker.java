@@ -246,7 +246,7 @@ public final class RunShrinker {
     /** Removes faults, requests, clients, nodes and time, for as long as a trial fails. */
     private void reduce(Selection start) {
         // The run without faults comes last, when a subset that has passed may make it unnecessary.
-        var unused = DeltaDebugging.of(
+        var _ = DeltaDebugging.of(
                 start.faults(), subset -> !subset.isEmpty() && adoptIfFailing(start.withFaults(subset)));
         adoptIfFailing(best().withFaults(List.of()));
         adoptIfFailing(best().withFaults(best().faults()));
@@ -287,7 +287,7 @@ public final class RunShrinker {
                 break;
             }
         }
-        var unused = trials.playUntil(best(), measured);
+        var _ = trials.playUntil(best(), measured);
     }
 
     private Selection best() {
@@ -316,7 +316,7 @@ public final class RunShrinker {
 
     private void adopt(Selection selection) {
         failing.addFirst(selection);
-        var unused = write(selection); // in case this process is killed
+        var _ = write(selection); // in case this process is killed
     }
 
     private boolean isUntried(Selection selection) {

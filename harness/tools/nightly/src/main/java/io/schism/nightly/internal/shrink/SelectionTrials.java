@@ -119,7 +119,7 @@ final class SelectionTrials {
     }
 
     private TrialSeries<Trial> seriesOf(RunReproducer reproducer) {
-        return series.computeIfAbsent(reproducer, unused -> newSeries(reproducer, "", options));
+        return series.computeIfAbsent(reproducer, _ -> newSeries(reproducer, "", options));
     }
 
     private TrialSeries<Trial> newSeries(RunReproducer reproducer, String label, Options played) {

@@ -249,7 +249,7 @@ public final class ReferenceTrials {
         if (plan.isEmpty()) {
             probeExcerpt();
         } else {
-            var unused = series.playOnce();
+            var _ = series.playOnce();
         }
     }
 

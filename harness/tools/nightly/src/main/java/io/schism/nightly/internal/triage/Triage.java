@@ -409,7 +409,7 @@ public final class Triage {
                     targets,
                     campaignDirectory,
                     run,
-                    undecided.get(undecided.size() - 1).id());
+                    undecided.getLast().id());
             ReferenceTrials started = new ReferenceTrials(
                     run,
                     subject.incident(),

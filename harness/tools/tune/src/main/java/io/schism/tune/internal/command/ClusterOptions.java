@@ -216,7 +216,7 @@ final class ClusterOptions {
         RunConfiguration.checkHosts(plugins, plugins.environment(environment), hosts, requested.nodes());
         if (!settings.isEmpty() && !(tunable && requested.hasOwnCluster())) {
             // Creating the system rejects unknown settings.
-            var unused = file.interpret("set", () -> requested.create(requested.defaultTimeouts()));
+            var _ = file.interpret("set", () -> requested.create(requested.defaultTimeouts()));
         }
         return requested;
     }

@@ -147,15 +147,15 @@ final class DeploymentFile {
                 continue;
             }
             Object value = command.findOption(option).getValue();
-            if (value instanceof Map<?, ?> settings) {
-                settings.entrySet().forEach(setting -> words.addAll(List.of(option, setting.toString())));
-            } else if (value instanceof List<?> items) {
-                items.forEach(item -> words.addAll(List.of(option, item.toString())));
-            } else if (value instanceof Boolean) {
-                words.add(option + "=" + value);
-            } else {
-                words.addAll(List.of(
-                        option, value instanceof String || value instanceof Path ? value.toString() : input.text()));
+            switch (value) {
+                case Map<?, ?> settings ->
+                    settings.entrySet().forEach(setting -> words.addAll(List.of(option, setting.toString())));
+                case List<?> items -> items.forEach(item -> words.addAll(List.of(option, item.toString())));
+                case Boolean _ -> words.add(option + "=" + value);
+                default ->
+                    words.addAll(List.of(
+                            option,
+                            value instanceof String || value instanceof Path ? value.toString() : input.text()));
             }
         }
         return words;
@@ -234,7 +234,7 @@ final class DeploymentFile {
 
     private static String checked(InputValue input, Function<String, ?> parser) {
         String text = input.text();
-        var unused = input.interpret(() -> parser.apply(text));
+        var _ = input.interpret(() -> parser.apply(text));
         return text;
     }
 

@@ -39,7 +39,7 @@ record ServerConfiguration(Conditions conditions, List<String> ignored) {
 
     private static boolean isAccepted(Conditions conditions) {
         try {
-            var unused = conditions.create(conditions.defaultTimeouts());
+            var _ = conditions.create(conditions.defaultTimeouts());
             return true;
         } catch (InputException rejected) {
             return false;

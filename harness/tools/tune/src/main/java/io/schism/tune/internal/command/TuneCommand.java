@@ -295,8 +295,7 @@ public final class TuneCommand extends Subcommand {
         Instant started = Instant.now();
         TuneRequest.Response response = request(conditions, observed, given).run(directory, progress);
         TuneReport report = response.report();
-        var unused =
-                Thread.interrupted(); // an interrupt has ended the lease trials early; their result is still written
+        var _ = Thread.interrupted(); // an interrupt has ended the lease trials early; their result is still written
         Optional<RunStoreException> failure = response.store(started);
         String page =
                 failure.isPresent() ? "" : "\npage    " + response.directory().resolve(TuneReport.PAGE);

@@ -298,7 +298,7 @@ final class LogFindings {
                 .values()
                 .stream()
                 .map(same -> {
-                    Entry<Symptom> last = same.get(same.size() - 1);
+                    Entry<Symptom> last = same.getLast();
                     String subject = "\"" + LogQuotes.shorten(last.event().detail()) + "\" on "
                             + distinct(same.stream().map(Entry::member)) + " (" + Formats.count(same.size(), "time")
                             + ")";
