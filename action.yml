@@ -43,13 +43,16 @@ inputs:
   args:
     description: Further arguments of the command, separated by spaces.
     default: ""
+  retention-days:
+    description: How many days GitHub keeps the artifact; 0 for the repository's setting.
+    default: "7"
   id:
     description: Names the artifact and the history. Give each campaign of a repository its own.
     default: schism
 outputs:
   verdict:
     description: valid, accepted (only old failures), invalid or unknown; error if Schism could not run.
-    value: ${{ steps.schism.outputs.verdict }}
+    value: ${{ steps.schism.outputs.verdict || 'error' }}
   directory:
     description: The campaign's directory, with campaign.html, junit.xml and summary.json; for explore, the run directory; for tune, the one with tune.html and junit.xml.
     value: ${{ steps.results.outputs.directory }}
@@ -81,9 +84,25 @@ runs:
         tar -xzf "$archive"
         echo "$PWD/schism-$VERSION/bin" >>"$GITHUB_PATH"
 
+    - name: Find a JDK
+      id: jdk
+      shell: bash
+      run: |
+        # A hosted runner has JDK 25 beside an older default, which the job's other steps keep.
+        for variable in JAVA_HOME "${!JAVA_HOME_25_@}"; do
+          # Without a cache, so that this does not count as the first start.
+          if problem=$(JAVA_HOME=${!variable} XDG_CACHE_HOME=/dev/null schism --version 2>&1); then
+            echo "home=${!variable}" >>"$GITHUB_OUTPUT"
+            exit
+          fi
+        done
+        echo "::error::${problem#schism: }"
+        exit 70
+
     - name: Install etcd
       shell: bash
       env:
+        JAVA_HOME: ${{ steps.jdk.outputs.home }}
         ETCD: ${{ inputs.etcd }}
       run: |
         read -r -d '' -a versions <<<"$ETCD" || true
@@ -93,7 +112,7 @@ runs:
 
     - name: Restore earlier campaigns
       if: inputs.command == 'nightly'
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v6
       with:
         path: |
           ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/campaign.jsonl
@@ -107,6 +126,7 @@ runs:
       id: schism
       shell: bash
       env:
+        JAVA_HOME: ${{ steps.jdk.outputs.home }}
         SUBCOMMAND: ${{ inputs.command }}
         ID: ${{ inputs.id }}
         SYSTEM: ${{ inputs.system }}
@@ -183,13 +203,16 @@ runs:
         esac
         printf 'status=%s\nverdict=%s\n' "$status" "$verdict" >>"$GITHUB_OUTPUT"
 
+    # Only Schism's exit code decides the job, so no failure to keep or publish the results does.
     - name: Collect the results
       id: results
       if: always() && steps.schism.outputs.directory != ''
+      continue-on-error: true
       shell: bash
       env:
         DIRECTORY: ${{ steps.schism.outputs.directory }}
         STATUS: ${{ steps.schism.outputs.status }}
+        VERDICT: ${{ steps.schism.outputs.verdict }}
         BINARY: ${{ inputs.binary }}
         # The files that are harmless, as in PublishedFiles.java. The nodes' data and keys are not among them.
         PUBLISHED: >-
@@ -210,9 +233,14 @@ runs:
         fi
         artifact=$(mktemp -d "$RUNNER_TEMP/schism-artifact-XXXXXX")
         printf 'directory=%s\nartifact=%s\n' "$DIRECTORY" "$artifact" >>"$GITHUB_OUTPUT"
+        # A valid campaign needs only its pages, unless it is one of several shards, whose records merge reads.
+        needed=.
+        if [ "$VERDICT" = valid ] && grep -qsE '"parts" *: *1 *[,}]' "$DIRECTORY/shard.json"; then
+          needed='\.(html|svg|md)$|^(junit\.xml|summary\.json)$'
+        fi
         # Containers may have left data that this user cannot read.
         (cd "$DIRECTORY" && { find . -type f -printf '%P\0' 2>/dev/null || true; } |
-          { LC_ALL=C grep -zP "$PUBLISHED" || [ $? = 1 ]; } |
+          { LC_ALL=C grep -zP "$PUBLISHED" || [ $? = 1 ]; } | { LC_ALL=C grep -zE "$needed" || [ $? = 1 ]; } |
           xargs -0 --no-run-if-empty cp --parents --preserve=timestamps -t "$artifact" --)
         # Proving a fix takes the failing build. An artifact keeps no permissions, but an archive does.
         if [ "$STATUS" != 0 ] && [ -e "$BINARY" ]; then
@@ -224,7 +252,8 @@ runs:
 
     - name: Save the history
       if: always() && steps.results.outputs.directory != '' && inputs.command == 'nightly'
-      uses: actions/cache/save@v4
+      continue-on-error: true
+      uses: actions/cache/save@v6
       with:
         path: |
           ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/campaign.jsonl
@@ -236,20 +265,29 @@ runs:
     - name: Upload the report
       id: upload
       if: always() && steps.results.outputs.directory != ''
-      uses: actions/upload-artifact@v4
+      continue-on-error: true
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.id }}-report-${{ github.run_attempt }}
         path: ${{ steps.results.outputs.artifact }}
+        retention-days: ${{ inputs.retention-days }}
 
     - name: Write the job summary
       if: always() && steps.results.outputs.directory != ''
+      continue-on-error: true
       shell: bash
       env:
         DIRECTORY: ${{ steps.results.outputs.directory }}
         ARTIFACT: ${{ inputs.id }}-report-${{ github.run_attempt }}
         URL: ${{ steps.upload.outputs.artifact-url }}
       run: |
+        lost="The results were not uploaded; check the log of the upload, and the storage quota for artifacts."
+        [ -n "$URL" ] || echo "::warning::$lost"
         [ -f "$DIRECTORY/summary.md" ] || exit 0
+        if [ -z "$URL" ]; then
+          printf '%s\n\n%s\n' "$(sed '/^- Report: /d' "$DIRECTORY/summary.md")" "$lost" >>"$GITHUB_STEP_SUMMARY"
+          exit
+        fi
         # Point the links at the artifact, and the paths at a download of it. Markdown escapes underscores.
         summary=$(sed -E "s|^(- Report: .*\])\(\./[^)]*\)|\1($URL)|" "$DIRECTORY/summary.md")
         summary=${summary//"${DIRECTORY//_/\\_}"/schism-report}

@@ -13,26 +13,24 @@ jobs:
   run:
     name: Unit and smoke tests
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "25"}
-      - run: .ci/install-maven
+      - uses: ./.github/actions/set-up-tools
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
-        with: {name: logs, path: target/ci}
+        with: {name: logs, path: target/ci, retention-days: 7}
 
   macos:
     name: JDK only, on macOS
     runs-on: macos-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: "25", cache: maven}
       - run: .ci/install-maven
       - run: mvn -B verify

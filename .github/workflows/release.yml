@@ -11,9 +11,9 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: "25"}
       - run: .ci/install-maven
       - name: Run the unit tests
@@ -31,9 +31,10 @@ jobs:
         run: |
           awk -v version="${GITHUB_REF_NAME#v}" '/^## / { selected = ($2 == version); next } selected' CHANGELOG.md >target/release/notes.md
           test -s target/release/notes.md
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
+          retention-days: 7
           path: |
             target/release/*.tar.gz
             target/release/SHA256SUMS
@@ -47,7 +48,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: {name: release}
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes-file notes.md ./*.tar.gz SHA256SUMS
         env:

@@ -12,10 +12,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 350
     steps:
-      - uses: actions/checkout@v5 # the source, schism-baseline.yaml and schism-regressions/
+      - uses: actions/checkout@v7 # the source, schism-baseline.yaml and schism-regressions/
         with: {persist-credentials: false}
       - run: ./your-build-command # builds bin/etcd
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: "25"}
       - uses: OWNER/schism@v0.2.0
         with:

@@ -16,7 +16,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           ref: ${{ github.event.pull_request.head.sha }}
           path: head
@@ -31,7 +31,7 @@ jobs:
           git worktree add --detach ../base "$base"
           echo "Head $(git rev-parse HEAD), merge base $base." >>"$GITHUB_STEP_SUMMARY"
           git diff "$base" HEAD >../change.diff
-      - uses: actions/setup-java@v5 # for Schism; set up the tools of your build here too
+      - uses: actions/setup-java@v6 # for Schism; set up the tools of your build here too
         with: {distribution: temurin, java-version: "25"}
       - name: Build both
         run: |

@@ -31,8 +31,12 @@ import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 @EnabledOnOs(OS.LINUX)
 class GitHubActionIT {
     private static final Pattern EXPRESSION = Pattern.compile("\\$\\{\\{ (\\S+) }}");
+    private static final String ARTIFACT_URL = "steps.upload.outputs.artifact-url";
+    private static final int UPLOAD_FAILED = -1;
     private static final String FAKE_SCHISM = """
             #!/bin/bash
+            [[ $JAVA_HOME != *17 ]] || { echo 'schism: needs JDK 25' >&2; exit 70; }
+            [ "$1" = --version ] && exit
             printf '[%s]' "$@" >>calls; echo >>calls
             [ "$1" = fetch ] && exit
             command=$1
@@ -53,6 +57,7 @@ class GitHubActionIT {
     Path workspace;
 
     private final Map<String, String> context = new HashMap<>();
+    private final Map<String, String> runner = new HashMap<>();
     private JsonNode action;
     private Path release;
 
@@ -66,7 +71,7 @@ class GitHubActionIT {
                         input.getValue().path("default").asText()));
         context.put("github.action_repository", "unused/unused");
         context.put("github.run_attempt", "1");
-        context.put("steps.upload.outputs.artifact-url", "https://example.com/7");
+        context.put(ARTIFACT_URL, "https://example.com/7");
         context.put("inputs.releases-url", "file://" + workspace.resolve("releases"));
         String version = context.get("inputs.version");
         release = Files.createDirectories(workspace.resolve("releases/v" + version));
@@ -181,6 +186,65 @@ class GitHubActionIT {
                         glob -> PublishedFiles.includes(Path.of(glob.toString().replace('*', '0'))));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "0, valid, 1, true",
+        "0, valid, 3, false",
+        "0, valid, 12, false",
+        "0, accepted, 1, false",
+        "1, invalid, 1, false",
+        "2, unknown, 1, false"
+    })
+    void uploadsOnlyThePagesOfAValidCampaignThatIsNoShard(int status, String verdict, int parts, boolean onlyPages)
+            throws Exception {
+        Files.writeString(workspace.resolve("status"), Integer.toString(status));
+        Path written = workspace.resolve("written");
+        Path run = Files.createDirectories(written.resolve("runs/register/1"));
+        Files.writeString(written.resolve("shard.json"), "{\"part\":1,\"parts\":" + parts + ",\"spentMs\":1}");
+        Files.writeString(written.resolve("summary.json"), "{\n  \"verdict\" : \"" + verdict + "\"\n}");
+        List<Path> pages = List.of(written.resolve("campaign.html"), run.resolve("report.html"));
+        List<Path> records = List.of(written.resolve("campaign.jsonl"), run.resolve("history.jsonl"));
+        for (Path file : Stream.concat(pages.stream(), records.stream()).toList()) {
+            Files.createFile(file);
+        }
+
+        assertThat(runSteps()).as(log()).isEqualTo(status);
+
+        Path artifact = Path.of(evaluate(context.get("uploaded")));
+        assertThat(pages).allMatch(page -> Files.exists(artifact.resolve(written.relativize(page))));
+        assertThat(records).allMatch(file -> Files.exists(artifact.resolve(written.relativize(file))) != onlyPages);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1", "2"})
+    void keepsTheVerdictWhenTheUploadFails(int status) throws Exception {
+        Files.writeString(workspace.resolve("status"), Integer.toString(status));
+        context.put(ARTIFACT_URL, "");
+
+        assertThat(runSteps()).as(log()).isEqualTo(status);
+
+        assertThat(log()).contains("::warning::The results were not uploaded");
+        assertThat(Files.readString(workspace.resolve("summary")))
+                .contains("replay ", "not uploaded")
+                .doesNotContain("](", "gh run download");
+    }
+
+    @Test
+    void usesTheRunnersJdk25WhenTheDefaultIsOlder() throws Exception {
+        runner.putAll(Map.of("JAVA_HOME", "/jdk17", "JAVA_HOME_25_X64", "/jdk25"));
+        context.put("inputs.etcd", "3.7");
+
+        assertThat(runSteps()).as(log()).isZero();
+    }
+
+    @Test
+    void saysInOneLineThatTheOnlyJdkIsTooOld() throws Exception {
+        runner.put("JAVA_HOME", "/jdk17");
+
+        assertThat(runSteps()).isEqualTo(70);
+        assertThat(log()).isEqualTo("::error::needs JDK 25\n");
+    }
+
     @Test
     void searchesAPullRequestWithoutTouchingTheCache() throws Exception {
         context.putAll(Map.of(
@@ -269,6 +333,10 @@ class GitHubActionIT {
             }
             if (step.path("uses").asText().startsWith("actions/upload-artifact")) {
                 context.put("uploaded", step.at("/with/path").asText());
+                if (context.get(ARTIFACT_URL).isEmpty()
+                        && !step.path("continue-on-error").asBoolean()) {
+                    return UPLOAD_FAILED;
+                }
             }
             if (!step.has("run")) {
                 continue;
@@ -291,6 +359,7 @@ class GitHubActionIT {
                     workspace.resolve("summary").toString(),
                     "GITHUB_RUN_ATTEMPT",
                     "1"));
+            environment.putAll(runner);
             step.path("env")
                     .properties()
                     .forEach(variable -> environment.put(
@@ -332,6 +401,7 @@ class GitHubActionIT {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         workspace.resolve("log").toFile()));
+        builder.environment().keySet().removeIf(name -> name.startsWith("JAVA_HOME"));
         builder.environment().putAll(environment);
         return builder.start().waitFor();
     }
