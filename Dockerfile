@@ -4,7 +4,7 @@
 #   docker build -t schism .
 #   docker run --rm --init -v schism-runs:/work schism test
 #
-# The base image needs Java 17 or newer, Bash, coreutils and sed.
+# The base image needs Java 25 or newer, Bash, coreutils and sed.
 ARG BASE_IMAGE=eclipse-temurin:25-jdk
 FROM ${BASE_IMAGE}
 

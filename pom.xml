@@ -39,7 +39,7 @@
     <schism.excluded.ci>ci</schism.excluded.ci>
     <!-- Whether randomized and simulated tests use their smallest size. The profile "slow" turns this off. -->
     <schism.quick>true</schism.quick>
-    <schism.test.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</schism.test.access>
+    <schism.test.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</schism.test.access>
     <!-- Most test JVMs compute too little for the optimizing compiler to pay off. -->
     <schism.test.jit>-XX:TieredStopAtLevel=1</schism.test.jit>
     <!-- Without that compiler the default is 48 MB. Once it is full, linking a lambda throws InternalError. -->

@@ -22,15 +22,15 @@ logs=target/ci
 conda=${XDG_CACHE_HOME:-$HOME/.cache}/schism-ci
 export PATH=$PATH:/usr/sbin:/sbin
 
-# The supported JDKs that are installed, oldest first. Only step_environments uses the oldest.
+# The supported JDKs that are installed, oldest first.
 mapfile -t jdks < <(
   for jdk in "${JAVA_HOME:-}" "$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")" /usr/lib/jvm/*; do
     if [ -x "$jdk/bin/javac" ] && [ -f "$jdk/release" ]; then
       echo "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$jdk/release") $jdk"
     fi
-  done | sort -V | awk '$1 + 0 >= 17' | cut -d' ' -f2-
+  done | sort -V | awk '$1 + 0 >= 25' | cut -d' ' -f2-
 )
-: "${jdks[0]:?no JDK is installed; install JDK 25}"
+: "${jdks[0]:?no JDK 25 or newer is installed}"
 export JAVA_HOME=${jdks[-1]}
 PATH=$JAVA_HOME/bin:$PATH
 
@@ -129,11 +129,7 @@ step_readme() {
 }
 
 step_environments() {
-  if ! grep -q '^JAVA_VERSION="17[."]' "${jdks[0]}/release"; then
-    echo "ci: FAILED: JDK 17, the oldest that the jars run on, is not installed; install it in /usr/lib/jvm"
-    return 1
-  fi
-  .ci/environments "${jdks[0]}"
+  .ci/environments "$JAVA_HOME"
 }
 
 step_outside() {

@@ -4,5 +4,6 @@ COPY target/dependency /app/lib
 COPY conf /app/conf
 ENV RATIS_EXAMPLE_CONF=/app/conf/conf.properties
 WORKDIR /data
-ENTRYPOINT ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", "/app/conf:/app/lib/*", \
-    "org.apache.ratis.examples.counter.server.CounterServer"]
+ENTRYPOINT ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", \
+    "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
+    "-cp", "/app/conf:/app/lib/*", "org.apache.ratis.examples.counter.server.CounterServer"]

@@ -17,6 +17,7 @@ public class MicroraftStore extends StateMachineCluster implements ElectionTimeo
                 "-Xmx192m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
                 // SQLite extracts a native library into java.io.tmpdir, and a killed node would leave it behind.
                 "-Djava.io.tmpdir=" + node.data(),
                 "-Dclients=" + node.clientAddress(),

@@ -6,6 +6,7 @@ import io.schism.api.spi.system.ReportFormat;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.ConsoleText;
 import io.schism.checkers.UsageException;
@@ -26,7 +27,6 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +134,7 @@ public final class Main implements Runnable, Subcommand.Root {
         }
     }
 
-    /** Without a locale, the default charset of JDK 17 is ASCII, which would corrupt keys and values in the output. */
+    /** Without a locale, the JVM writes its standard streams in ASCII, which would corrupt keys and values. */
     private static PrintWriter utf8(OutputStream stream) {
         return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true);
     }
@@ -208,7 +208,7 @@ public final class Main implements Runnable, Subcommand.Root {
     /** Returns the command that launches Schism in a new JVM with the same class path and JVM options. */
     public List<String> relaunchCommand() {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(SearchPath.JAVA);
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
         plugins().path().ifPresent(path -> command.addAll(List.of("--plugin", path)));

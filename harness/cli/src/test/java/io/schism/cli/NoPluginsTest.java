@@ -20,7 +20,7 @@ class NoPluginsTest {
                 .doesNotContain("nightly", "maelstrom", "tune", "learn");
     }
 
-    /** {@code .ci/full} runs this on JDK 17 without a locale, where the default charset is ASCII. */
+    /** {@code .ci/run} runs this without a locale, where the encoding of the standard streams is ASCII. */
     @Test
     void printsUtf8InAnyLocale(@TempDir Path directory) throws IOException {
         Path history = Files.writeString(directory.resolve("history.jsonl"), """

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.Await;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.cli.spi.console.ExitCode;
-import io.schism.core.spi.jvm.Heap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -55,11 +54,7 @@ class EarlyStopIT {
                     remainingBytes -= 1 << 16) {
                 BALLAST.add(new byte[1 << 16]);
             }
-            // Java 17 ignores the request while another thread inflates a class file, or is otherwise in critical JNI.
-            Await.until("a full collection", Duration.ofSeconds(60), () -> {
-                System.gc();
-                return Optional.of(Heap.nearlyFull()).filter(full -> full);
-            });
+            System.gc();
         }
     }
 

@@ -26,11 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class JdkOnlyIT {
     private static final String LINUX = "Linux";
-
-    /**
-     * JDK 17 starts processes only under a name that it knows, and looks for missing classes if it begins with "Mac".
-     */
-    private static final String MAC = "Darwin OS X";
+    private static final String MAC = "Mac OS X";
 
     @TempDir
     static Path store;

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs a copy of the {@code ./schism} launcher with a stub jar that points to the test class path. */
 @Timeout(120)
@@ -79,6 +81,28 @@ class LauncherIT {
 
         assertThat(result.exit()).isEqualTo(ExitCode.HARNESS.number());
         assertThat(result.output()).hasLineCount(1).contains("main class", ".built");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"built, 17.0.15", "unbuilt, 24", "archive, 21.0.9", "archive, 1.8.0"})
+    void saysInOneLineThatAJdkIsTooOld(String installation, String version) throws Exception {
+        Path java = Files.writeString(
+                Files.createDirectories(home.resolve("old/bin")).resolve("java"), """
+                #!/bin/sh
+                [ "$1" = -fullversion ] || { echo Unrecognized option >&2; exit 1; }
+                echo 'openjdk full version "%s+36"' >&2
+                """.formatted(version));
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        if (installation.equals("archive")) {
+            unpack();
+        } else if (installation.equals("unbuilt")) {
+            Files.delete(home.resolve("harness/distribution/target/.built"));
+        }
+
+        ForkedJvm.Result result = launch(Map.of("JAVA_HOME", home.resolve("old").toString()), "test");
+
+        assertThat(result.exit()).isEqualTo(ExitCode.HARNESS.number());
+        assertThat(result.output()).hasLineCount(1).contains("is Java " + version + ", but Schism needs JDK 25");
     }
 
     @Test

@@ -140,12 +140,6 @@ final class Explanation {
     }
 
     private List<String> namedClasses() {
-        if (error.is(NoSuchFieldError.class) && !error.message().contains(" ")) {
-            return caller.stream()
-                    .flatMap(name -> origins.fieldOwners(name, error.message()).stream())
-                    .limit(1)
-                    .toList();
-        }
         return CLASS_NAME
                 .matcher(MEMBER.matcher(error.message()).replaceAll("$1"))
                 .results()

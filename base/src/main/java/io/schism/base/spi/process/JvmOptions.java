@@ -9,19 +9,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Options for every JVM that runs on Schism's class path. Schism and its libraries call native code and use
- * {@code sun.misc.Unsafe}, and JDK 24 and later warn about both. JDK 17 accepts these options too. The launcher
- * {@code ./schism} passes the same ones.
+ * Options for every JVM that runs on Schism's class path. Libraries such as Netty and Protobuf load native code and use
+ * {@code sun.misc.Unsafe}, and the JVM warns about both. The launcher {@code ./schism} passes the same ones.
  */
 public final class JvmOptions {
     /** Allows libraries on the class path to load native code (JEP 472). */
     public static final String ALLOW_NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
 
-    /**
-     * Allows {@code sun.misc.Unsafe} (JEP 498). Sets the system property directly, because JDKs before 23 reject the
-     * equivalent option {@code --sun-misc-unsafe-memory-access}.
-     */
-    public static final String ALLOW_UNSAFE = "-Dsun.misc.unsafe.memory.access=allow";
+    /** Allows {@code sun.misc.Unsafe} (JEP 498). */
+    public static final String ALLOW_UNSAFE = "--sun-misc-unsafe-memory-access=allow";
 
     private static final List<String> VARIABLES = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
@@ -55,9 +51,8 @@ public final class JvmOptions {
      */
     public static List<String> withClassData(List<String> command, Map<String, String> environment) {
         String archive = System.getProperty("schism.classData");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         if (archive == null
-                || !command.get(0).equals(java)
+                || !command.get(0).equals(SearchPath.JAVA)
                 || !System.getProperty("java.class.path").equals(environment.get("CLASSPATH"))) {
             return command;
         }

@@ -10,6 +10,10 @@ import java.util.stream.Stream;
 
 /** Finds programs by name, and the home directory, as a shell does. Stateless. */
 public final class SearchPath {
+    /** The path of {@code java} in the JDK that runs Schism. */
+    public static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     private static final List<String> SYSTEM_DIRECTORIES =
             List.of("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin");
 
@@ -25,11 +29,17 @@ public final class SearchPath {
         return find(program).or(() -> find(program, SYSTEM_DIRECTORIES.stream()));
     }
 
-    /** Resolves a program that the user specified either as a path or as a name on the PATH. */
+    /** Resolves a program that the user specified as a path, as a name on the PATH, or as {@link #withOwnJava java}. */
     public static Optional<Path> resolve(String program) {
-        return program.contains(File.separator)
-                ? Optional.of(Path.of(program)).filter(file -> Files.isExecutable(file) && !Files.isDirectory(file))
-                : find(program);
+        String name = withOwnJava(program);
+        return name.contains(File.separator)
+                ? Optional.of(Path.of(name)).filter(file -> Files.isExecutable(file) && !Files.isDirectory(file))
+                : find(name);
+    }
+
+    /** Replaces the name {@code java} with {@link #JAVA}, because the PATH may have an older JDK, or none. */
+    public static String withOwnJava(String program) {
+        return program.equals("java") ? JAVA : program;
     }
 
     /** Returns the first executable with the given name in the given directories. */

@@ -112,8 +112,8 @@ public abstract class ProcessCluster
 
     /**
      * Returns the command line of a node. Called in the harness on every start. A local node inherits the working
-     * directory of this JVM. Its output goes to its log in the run directory. Never called under
-     * {@code --compose}; an adapter that does not override it runs only there.
+     * directory of this JVM, and its program {@code java} is that of this JDK. Its output goes to its log in the run
+     * directory. Never called under {@code --compose}; an adapter that does not override it runs only there.
      *
      * @param node the node to start
      * @param all all nodes, including {@code node}

@@ -3,6 +3,7 @@ package io.schism.api.spi.jvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.thread.DaemonThread;
@@ -64,7 +65,7 @@ public final class ChildJvm {
      */
     public static ProcessBuilder command(ClassLoader loader, List<String> options, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                SearchPath.JAVA,
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",

@@ -144,8 +144,10 @@ final class NodeProcess {
     }
 
     private Process spawn(LaunchSpec launch, boolean readsInput) {
+        List<String> command = new ArrayList<>(launch.command());
+        command.set(0, SearchPath.withOwnJava(command.getFirst()));
         List<String> arguments = new ArrayList<>(List.of(LAUNCHER_MARKER));
-        arguments.addAll(JvmOptions.withClassData(launch.command(), launch.environment()));
+        arguments.addAll(JvmOptions.withClassData(command, launch.environment()));
         ProcessBuilder builder = shell.prepare(readsInput ? SCRIPT : NO_STDIN_SCRIPT, arguments);
         if (launch.stdioHandler().isEmpty()) {
             builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

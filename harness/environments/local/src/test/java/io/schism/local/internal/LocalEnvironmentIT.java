@@ -52,7 +52,7 @@ final class LocalEnvironmentIT {
         }
     }
 
-    private ProcessControl startCluster(ScriptedSystem system) {
+    private ProcessControl startCluster(Launcher system) {
         environment = LocalEnvironment.create(LocalNodes.layout(2, run), Optional.empty(), Optional.empty());
         environment.start(system);
         return environment.processes();
@@ -338,6 +338,26 @@ final class LocalEnvironmentIT {
         }
         processes.start(N1);
         assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
+    }
+
+    @Test
+    void startsJavaNodesWithItsOwnJdkWhateverIsOnThePath(@TempDir Path bin) throws IOException {
+        assertThat(Files.writeString(bin.resolve("java"), "#!/bin/sh\nexit 1\n")
+                        .toFile()
+                        .setExecutable(true))
+                .isTrue();
+        Path source = Files.writeString(bin.resolve("Home.java"), """
+                void main() throws InterruptedException {
+                    IO.println(System.getProperty("java.home"));
+                    Thread.currentThread().join();
+                }
+                """);
+
+        startCluster((_, _) -> new LaunchSpec(
+                List.of("java", "-XX:TieredStopAtLevel=1", source.toString()),
+                Map.of("PATH", bin + ":" + System.getenv("PATH"))));
+
+        Await.until("n1 prints its JDK", () -> environment.logTail(N1, 1).equals(System.getProperty("java.home")));
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.schism.api.system.Packaging;
 import io.schism.api.system.RaftDecoder;
 import io.schism.api.system.RaftProtocol;
 import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.grpc.spi.PinnedChannel;
@@ -84,7 +85,7 @@ final class RatisSystem
      * stay in the interpreter.
      */
     static final List<String> JVM = List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            SearchPath.JAVA,
             "-Xms128m",
             "-Xmx128m",
             "-Xss512k",

@@ -64,7 +64,12 @@ public abstract class JraftCluster extends StateMachineCluster
 
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
-        List<String> command = new ArrayList<>(List.of("java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        List<String> command = new ArrayList<>(List.of(
+                "java",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                JvmOptions.ALLOW_NATIVE_ACCESS,
+                JvmOptions.ALLOW_UNSAFE));
         command.addAll(JvmOptions.moduleOptions());
         command.addAll(jvmOptions());
         command.addAll(List.of(

@@ -33,7 +33,7 @@ import java.util.zip.ZipEntry;
  * and {@link Libc}, are the only Schism code in it, so other code changes do not trigger a rebuild.
  */
 final class SidecarImage {
-    private static final String MODULES = "java.base,java.logging,jdk.unsupported,jdk.crypto.ec";
+    private static final String MODULES = "java.base,java.logging,jdk.unsupported";
     private static final String HOME = "/opt/shaper";
     private static final String CLASSES = HOME + "/classes";
 

@@ -66,7 +66,7 @@ public final class PortForwarder implements AutoCloseable {
     public void awaitStart() {
         if (!streams.awaitOutput(START_TIMEOUT)) {
             throw new EnvironmentException("cannot reach containers through the engine (" + lastError
-                    + "); the engine must allow docker exec, and the helper image needs Java 17 or later");
+                    + "); the engine must allow docker exec, and the helper image needs Java 25 or later");
         }
     }
 

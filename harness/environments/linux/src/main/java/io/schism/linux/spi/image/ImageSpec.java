@@ -46,8 +46,7 @@ public final class ImageSpec {
     public static final String RUNTIME = "/opt/runtime";
 
     private static final String JARS = "/opt/schism";
-    private static final String MODULES =
-            "java.se,jdk.unsupported,jdk.crypto.ec,jdk.management,jdk.httpserver,jdk.net,jdk.zipfs";
+    private static final String MODULES = "java.se,jdk.unsupported,jdk.management,jdk.httpserver,jdk.net,jdk.zipfs";
 
     /**
      * The libraries that the native code in jars such as RocksDB needs, even if the JVM does not link to them: those

@@ -126,8 +126,7 @@ public final class CertificateAuthority {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (NoSuchAlgorithmException | InvalidAlgorithmParameterException e) {
-            throw new IllegalStateException(
-                    "this JVM does not support elliptic curve keys; use one that includes the jdk.crypto.ec module", e);
+            throw new IllegalStateException("this JVM does not support elliptic curve keys", e);
         }
     }
 

@@ -5,6 +5,7 @@ import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.kraft.internal.release.KafkaRelease;
 import java.io.File;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 /** Builds the command and the properties of the controllers of a static quorum. Thread-safe. */
 public final class ControllerLauncher {
     private static final List<String> JVM = List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            SearchPath.JAVA,
             "-Xms64m",
             "-Xmx512m",
             "-XX:+UseSerialGC",
