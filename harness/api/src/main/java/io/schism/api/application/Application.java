@@ -387,20 +387,16 @@ public final class Application<S> implements Serializable {
     }
 
     private Payload encode(String request, @Nullable Object message) {
-        switch (message) {
-            case byte[] bytes -> {
-                return Payload.of(bytes);
-            }
-            case CharSequence text -> {
-                return Payload.utf8(text.toString());
-            }
+        return switch (message) {
+            case byte[] bytes -> Payload.of(bytes);
+            case CharSequence text -> Payload.utf8(text.toString());
             case ByteBuffer buffer -> {
                 byte[] bytes = new byte[buffer.remaining()];
                 buffer.duplicate().get(bytes);
-                return Payload.of(bytes);
+                yield Payload.of(bytes);
             }
-            default -> {
-                return Optional.ofNullable(message)
+            case null, default ->
+                Optional.ofNullable(message)
                         .flatMap(library::encode)
                         .map(Payload::of)
                         .orElseThrow(() -> new UsageException("the generator of " + request + " returned "
@@ -408,8 +404,7 @@ public final class Application<S> implements Serializable {
                                         ? "null"
                                         : "a " + message.getClass().getName())
                                 + "; return a byte[], a ByteBuffer or a String, or skip the request with any.assume"));
-            }
-        }
+        };
     }
 
     /**

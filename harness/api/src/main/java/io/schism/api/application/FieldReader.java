@@ -316,41 +316,22 @@ final class FieldReader {
 
     @SuppressWarnings("JavaUtilDate")
     private static Optional<String> plain(Object value) {
-        switch (value) {
-            case Integer _, Long _, Boolean _ -> {
-                return Optional.of(value.toString());
-            }
-            case CharSequence _ -> {
-                return Optional.of("\"" + value + "\"");
-            }
-            case Enum<?> constant -> {
-                return Optional.of(constant.name());
-            }
-            case byte[] bytes -> {
-                return Optional.of("\"" + Payload.of(bytes) + "\"");
-            }
+        return switch (value) {
+            case Integer _, Long _, Boolean _ -> Optional.of(value.toString());
+            case CharSequence _ -> Optional.of("\"" + value + "\"");
+            case Enum<?> constant -> Optional.of(constant.name());
+            case byte[] bytes -> Optional.of("\"" + Payload.of(bytes) + "\"");
             case ByteBuffer buffer -> {
                 byte[] bytes = new byte[buffer.remaining()];
                 buffer.duplicate().get(bytes);
-                return plain(bytes);
+                yield plain(bytes);
             }
-            case ByteArrayOutputStream written -> {
-                return plain(written.toByteArray());
-            }
-            case Date date -> {
-                return plain(Instant.ofEpochMilli(date.getTime()));
-            }
-            case Calendar calendar -> {
-                return plain(calendar.toInstant());
-            }
-            case Path file
-            when !file.isAbsolute() -> {
-                return Optional.of(file.toString());
-            }
-            default -> {
-                return IS_PLAIN.get(value.getClass()) ? Optional.of(value.toString()) : Optional.empty();
-            }
-        }
+            case ByteArrayOutputStream written -> plain(written.toByteArray());
+            case Date date -> plain(Instant.ofEpochMilli(date.getTime()));
+            case Calendar calendar -> plain(calendar.toInstant());
+            case Path file when !file.isAbsolute() -> Optional.of(file.toString());
+            default -> IS_PLAIN.get(value.getClass()) ? Optional.of(value.toString()) : Optional.empty();
+        };
     }
 
     private StateFields composite(Object value) throws ReflectiveOperationException {

@@ -109,26 +109,20 @@ public record JraftLibrary<S extends StateMachine>(
 
     /** Encodes the result of a command or a query. */
     static ApplicationResponse response(@Nullable Object result) {
-        switch (result) {
-            case byte[] bytes -> {
-                return ApplicationResponse.of(bytes);
-            }
-            case ByteBuffer buffer -> {
-                return ApplicationResponse.of(remaining(buffer));
-            }
-            case MessageLite message -> {
-                return ApplicationResponse.of(message.toByteArray());
-            }
-            case CharSequence _, Number _, Boolean _, Enum<?> _ -> {
-                return new ApplicationResponse(false, Payload.utf8(result.toString()));
-            }
-            case null -> {
-                return ApplicationResponse.of(new byte[0]);
-            }
+        if (result == null) {
+            return ApplicationResponse.of(new byte[0]);
+        }
+        return switch (result) {
+            case byte[] bytes -> ApplicationResponse.of(bytes);
+            case ByteBuffer buffer -> ApplicationResponse.of(remaining(buffer));
+            case MessageLite message -> ApplicationResponse.of(message.toByteArray());
+            case CharSequence _, Number _, Boolean _, Enum<?> _ ->
+                new ApplicationResponse(false, Payload.utf8(result.toString()));
+
             default ->
                 throw new UsageException("a closure or query returned a "
                         + result.getClass().getName() + "; return a byte[], a String, a number or a protobuf message");
-        }
+        };
     }
 
     /** Copies the remaining bytes of a buffer, without moving its position. */

@@ -156,37 +156,21 @@ final class InstructionText {
     }
 
     private String operand(AbstractInsnNode instruction, MethodNode method) {
-        switch (instruction) {
+        return switch (instruction) {
             case FieldInsnNode field -> {
                 String name = field.owner + "." + field.name;
-                return withoutNumbers(name + " " + field.desc) + (volatileFields.contains(name) ? " volatile" : "");
+                yield withoutNumbers(name + " " + field.desc) + (volatileFields.contains(name) ? " volatile" : "");
             }
-            case VarInsnNode access -> {
-                return variable(access.var, access, method);
-            }
-            case IincInsnNode increment -> {
-                return variable(increment.var, increment, method) + " " + increment.incr;
-            }
-            case IntInsnNode number -> {
-                return Integer.toString(number.operand);
-            }
-            case LdcInsnNode load -> {
-                return constant(load.cst);
-            }
-            case TypeInsnNode type -> {
-                return withoutNumbers(type.desc);
-            }
-            case MultiANewArrayInsnNode array -> {
-                return withoutNumbers(array.desc);
-            }
-            case InvokeDynamicInsnNode dynamic -> {
-                return dynamic.name
-                        + Stream.of(dynamic.bsmArgs).map(this::constant).toList();
-            }
-            default -> {
-                return "";
-            }
-        }
+            case VarInsnNode access -> variable(access.var, access, method);
+            case IincInsnNode increment -> variable(increment.var, increment, method) + " " + increment.incr;
+            case IntInsnNode number -> Integer.toString(number.operand);
+            case LdcInsnNode load -> constant(load.cst);
+            case TypeInsnNode type -> withoutNumbers(type.desc);
+            case MultiANewArrayInsnNode array -> withoutNumbers(array.desc);
+            case InvokeDynamicInsnNode dynamic ->
+                dynamic.name + Stream.of(dynamic.bsmArgs).map(this::constant).toList();
+            default -> "";
+        };
     }
 
     private String constant(Object value) {
@@ -220,24 +204,13 @@ final class InstructionText {
 
     /** Returns where an instruction can jump, sorted by case. */
     Map<String, LabelNode> branches(AbstractInsnNode instruction) {
-        switch (instruction) {
-            case JumpInsnNode jump -> {
-                return Map.of("", jump.label);
-            }
-            case TableSwitchInsnNode table -> {
-                return cases(
-                        table,
-                        IntStream.rangeClosed(table.min, table.max).boxed().toList(),
-                        table.labels,
-                        table.dflt);
-            }
-            case LookupSwitchInsnNode lookup -> {
-                return cases(lookup, lookup.keys, lookup.labels, lookup.dflt);
-            }
-            default -> {
-                return Map.of();
-            }
-        }
+        return switch (instruction) {
+            case JumpInsnNode jump -> Map.of("", jump.label);
+            case TableSwitchInsnNode table ->
+                cases(table, IntStream.rangeClosed(table.min, table.max).boxed().toList(), table.labels, table.dflt);
+            case LookupSwitchInsnNode lookup -> cases(lookup, lookup.keys, lookup.labels, lookup.dflt);
+            default -> Map.of();
+        };
     }
 
     private Map<String, LabelNode> cases(

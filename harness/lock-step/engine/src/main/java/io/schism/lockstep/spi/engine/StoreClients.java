@@ -234,11 +234,10 @@ public final class StoreClients {
                         && calls.stream()
                                 .noneMatch(
                                         call -> call.request instanceof Grant other && other.lease() == grant.lease());
+            // etcd rejects a watch of an empty range.
             case Changes watch
-            when watch.watched() != null -> {
-                // etcd rejects a watch of an empty range.
-                yield watch.watched().keys().contains(watch.watched().keys().first());
-            }
+            when watch.watched() != null ->
+                watch.watched().keys().contains(watch.watched().keys().first());
             case Compact compact -> compact.at() > 0;
             case Revoke revoke -> grants.containsKey(revoke.lease());
             case KeepAlive keepAlive -> grants.containsKey(keepAlive.lease());

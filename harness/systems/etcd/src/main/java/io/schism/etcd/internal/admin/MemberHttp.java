@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,8 +30,11 @@ public final class MemberHttp {
     public static Optional<JsonNode> get(
             String path, InetSocketAddress address, Optional<SSLSocketFactory> socketFactory, Duration timeout) {
         try {
-            URL url = new URL(
-                    socketFactory.isPresent() ? "https" : "http", address.getHostString(), address.getPort(), path);
+            // The constructor that takes a host would reject the underscore in a container's name.
+            String host = address.getHostString();
+            String authority =
+                    (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + address.getPort();
+            URL url = new URI(socketFactory.isPresent() ? "https" : "http", authority, path, null, null).toURL();
             HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
             if (connection instanceof HttpsURLConnection encrypted) {
                 socketFactory.ifPresent(encrypted::setSSLSocketFactory);
@@ -43,7 +48,7 @@ public final class MemberHttp {
                     what,
                     () -> BoundedInput.text(connection.getInputStream(), InputLimit.RESPONSE_SIZE, what));
             return Optional.of(Json.plainMapper().readTree(body));
-        } catch (IOException e) {
+        } catch (IOException | URISyntaxException e) {
             return Optional.empty();
         }
     }

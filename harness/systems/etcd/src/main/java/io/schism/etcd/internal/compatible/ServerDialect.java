@@ -134,21 +134,14 @@ record ServerDialect(Set<ByteString> ownKeys, boolean reportsVersions, boolean s
 
     /** Returns whether a request, or one nested in it, has a result that only the versions of keys can explain. */
     private static boolean dependsOnVersions(Object part) {
-        switch (part) {
-            case Compare compare -> {
-                return compare.getTarget() == Compare.CompareTarget.VERSION;
-            }
-            case RangeRequest range -> {
-                return range.getSortTarget() == RangeRequest.SortTarget.VERSION;
-            }
-            case List<?> list -> {
-                return list.stream().anyMatch(ServerDialect::dependsOnVersions);
-            }
-            default -> {
-                return part instanceof Message message
+        return switch (part) {
+            case Compare compare -> compare.getTarget() == Compare.CompareTarget.VERSION;
+            case RangeRequest range -> range.getSortTarget() == RangeRequest.SortTarget.VERSION;
+            case List<?> list -> list.stream().anyMatch(ServerDialect::dependsOnVersions);
+            default ->
+                part instanceof Message message
                         && message.getAllFields().values().stream().anyMatch(ServerDialect::dependsOnVersions);
-            }
-        }
+        };
     }
 
     private long ownKeysIn(RangeRequest range) {

@@ -61,9 +61,9 @@ public final class KafkaQuorumCodec implements QuorumCodec {
     }
 
     private static Optional<Request> request(Header header, ApiMessage body) {
-        switch (body) {
-            case VoteRequestData vote -> {
-                return first(vote.topics())
+        return switch (body) {
+            case VoteRequestData vote ->
+                first(vote.topics())
                         .flatMap(topic -> first(topic.partitions()))
                         .map(data -> new Request(
                                 header,
@@ -74,21 +74,18 @@ public final class KafkaQuorumCodec implements QuorumCodec {
                                 Accessors.get(data, Integer.class, "replicaEpoch", "candidateEpoch"),
                                 new LogEnd(data.lastOffset(), data.lastOffsetEpoch()),
                                 0));
-            }
-            case BeginQuorumEpochRequestData begin -> {
-                return first(begin.topics())
+            case BeginQuorumEpochRequestData begin ->
+                first(begin.topics())
                         .flatMap(topic -> first(topic.partitions()))
                         .map(data -> new Request(
                                 header, Call.BEGIN_EPOCH, data.leaderId(), data.leaderEpoch(), LogEnd.NONE, 0));
-            }
-            case EndQuorumEpochRequestData end -> {
-                return first(end.topics())
+            case EndQuorumEpochRequestData end ->
+                first(end.topics())
                         .flatMap(topic -> first(topic.partitions()))
                         .map(data -> new Request(
                                 header, Call.END_EPOCH, data.leaderId(), data.leaderEpoch(), LogEnd.NONE, 0));
-            }
-            case FetchSnapshotRequestData fetch -> {
-                return first(fetch.topics())
+            case FetchSnapshotRequestData fetch ->
+                first(fetch.topics())
                         .flatMap(topic -> first(topic.partitions()))
                         .map(data -> new Request(
                                 header,
@@ -97,11 +94,8 @@ public final class KafkaQuorumCodec implements QuorumCodec {
                                 data.currentLeaderEpoch(),
                                 LogEnd.NONE,
                                 0));
-            }
-            default -> {
-                return fetch(header, (FetchRequestData) body);
-            }
-        }
+            default -> fetch(header, (FetchRequestData) body);
+        };
     }
 
     /** The version decides which of two fields names the topic, and which the replica. */
@@ -135,33 +129,28 @@ public final class KafkaQuorumCodec implements QuorumCodec {
     }
 
     private static Optional<Response> response(ApiMessage body) {
-        switch (body) {
-            case VoteResponseData vote -> {
-                return first(vote.topics())
+        return switch (body) {
+            case VoteResponseData vote ->
+                first(vote.topics())
                         .flatMap(topic -> first(topic.partitions()))
                         .map(data -> new Reply(data.leaderEpoch(), data.errorCode() == 0 && data.voteGranted()));
-            }
-            case BeginQuorumEpochResponseData begin -> {
-                return first(begin.topics())
+            case BeginQuorumEpochResponseData begin ->
+                first(begin.topics())
                         .flatMap(topic -> first(topic.partitions()))
                         .map(data -> new Reply(data.leaderEpoch(), data.errorCode() == 0));
-            }
-            case EndQuorumEpochResponseData end -> {
-                return first(end.topics())
+            case EndQuorumEpochResponseData end ->
+                first(end.topics())
                         .flatMap(topic -> first(topic.partitions()))
                         .map(data -> new Reply(data.leaderEpoch(), data.errorCode() == 0));
-            }
-            case FetchSnapshotResponseData fetch -> {
-                return first(fetch.topics())
+            case FetchSnapshotResponseData fetch ->
+                first(fetch.topics())
                         .flatMap(topic -> first(topic.partitions()))
                         .map(KafkaQuorumCodec::snapshotPart);
-            }
-            default -> {
-                return first(((FetchResponseData) body).responses())
+            default ->
+                first(((FetchResponseData) body).responses())
                         .flatMap(topic -> first(topic.partitions()))
                         .map(KafkaQuorumCodec::fetched);
-            }
-        }
+        };
     }
 
     private static Response fetched(FetchResponseData.PartitionData data) {

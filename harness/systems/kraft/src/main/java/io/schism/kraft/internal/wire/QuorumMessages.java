@@ -62,10 +62,8 @@ final class QuorumMessages {
                                 .filter(entry -> entry.index() > end)
                                 .toList());
             }
-            case Diverged diverged -> {
-                // Like an append, it makes the follower give up entries that it has acknowledged to an earlier leader.
-                yield append.at(0, diverged.endOffset()).withCommit(diverged.highWatermark());
-            }
+            // Like an append, it makes the follower give up entries that it has acknowledged to an earlier leader.
+            case Diverged diverged -> append.at(0, diverged.endOffset()).withCommit(diverged.highWatermark());
             case SnapshotComplete last ->
                 RaftMessage.of(MessageType.SNAPSHOT, from, to, last.epoch())
                         .at(last.snapshot().epoch(), last.snapshot().offset());
