@@ -144,10 +144,10 @@ public final class HistoryReader {
             throws IOException {
         return switch (format) {
             case JSON -> new JsonSource(name, plain, options, fields);
-            case EDN -> new EdnSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), fields);
-            case TEXT -> new TextSource(name, TextFiles.open(plain, name, CodingErrorAction.REPLACE), fields);
+            case EDN -> new EdnSource(name, TextFiles.decode(plain, name, CodingErrorAction.REPORT), fields);
+            case TEXT -> new TextSource(name, TextFiles.decode(plain, name, CodingErrorAction.REPLACE), fields);
             case ROWS -> new RowSource(name, plain, options, processes);
-            case PLUME -> new PlumeSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), processes);
+            case PLUME -> new PlumeSource(name, TextFiles.decode(plain, name, CodingErrorAction.REPORT), processes);
         };
     }
 
@@ -200,7 +200,7 @@ public final class HistoryReader {
 
     /** Returns the history in a stream as UTF-8, with support for marks. */
     static InputStream open(InputStream bytes, String name) throws IOException {
-        return Preamble.skip(TextFiles.openUtf8(bytes, name));
+        return Preamble.skip(TextFiles.open(bytes, name));
     }
 
     /**

@@ -70,7 +70,7 @@ class SavedHistoriesTest {
     @ValueSource(strings = {JSON, ARRAY, EDN, ROW, TEXT})
     void readsEveryMarkedEncodingAndNamesAnyOther(String template) throws IOException {
         String history = template.formatted("\"é\"");
-        for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE")) {
+        for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
             byte[] bytes = ("\uFEFF" + history).getBytes(Charset.forName(charset));
             assertThat(read(bytes, HistoryOptions.ofDefaults())).as(charset).isEqualTo(read(history));
         }

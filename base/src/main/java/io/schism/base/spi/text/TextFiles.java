@@ -15,20 +15,14 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import shaded.schism.org.apache.commons.io.ByteOrderMark;
 import shaded.schism.org.apache.commons.io.IOUtils;
 import shaded.schism.org.apache.commons.io.input.BOMInputStream;
 import shaded.schism.org.apache.commons.io.input.ProxyReader;
 import shaded.schism.org.apache.commons.io.input.ReaderInputStream;
 
-/** Opens a user's text, which may be gzipped, and is UTF-8 unless a byte order mark says otherwise. Stateless. */
+/** Opens a user's text, which may be gzipped, and is UTF-8, or UTF-16 with a byte order mark. Stateless. */
 public final class TextFiles {
-    private static final int SAMPLE_BYTES = 8_192;
-
-    /** Text that no program prints on purpose. A run counts once, because a crash leaves whole blocks of zeros. */
-    private static final Pattern DAMAGE = Pattern.compile("[\\x00-\\x06\\x10-\\x19\\x{FFFD}]++");
-
     private TextFiles() {}
 
     /**
@@ -37,45 +31,55 @@ public final class TextFiles {
      * @throws InputException if it cannot be read or decoded, or is too long; the message names the file and the cause
      */
     public static String read(Path file) {
+        String name = file.toString();
         int limit = InputLimit.FILE_LENGTH.value();
         StringWriter text = new StringWriter();
-        try (InputStream bytes = new FileInputStream(file.toFile());
-                Reader reader = open(bytes, file.toString(), CodingErrorAction.REPORT)) {
+        try (InputStream bytes = new FileInputStream(name);
+                Reader reader = decode(open(bytes, name), name, CodingErrorAction.REPORT)) {
             if (IOUtils.copyLarge(reader, text, 0, limit + 1L) > limit) {
-                throw InputLimit.FILE_LENGTH.exceededBy(file.toString(), "check that it is the right file");
+                throw InputLimit.FILE_LENGTH.exceededBy(name, "check that it is the right file");
             }
-            return text.toString();
         } catch (IOException e) {
             throw new InputException("cannot read " + e.getMessage() + "; check the path", e);
         }
+        if (text.getBuffer().indexOf("\0") >= 0) {
+            throw new InputException(name + " has zero bytes, as UTF-16 and binary files do; save it as UTF-8");
+        }
+        return text.toString();
     }
 
     /**
-     * Decompresses and decodes a stream, without its byte order mark.
+     * Returns the text of a stream as UTF-8, without its byte order mark. The result supports marks.
+     *
+     * <p>UTF-8 passes unchecked, so that a parser of bytes need not decode it twice, and can drop a last line that ends
+     * within a character. Such a parser reports invalid bytes with {@link #undecodable}; others use {@link #decode}.
      *
      * @param name the name of the stream in messages
-     * @param undecodable {@code REPORT} makes reading throw an {@link InputException} that names the encoding;
-     *     {@code REPLACE} suits logs, into which a program may print any bytes
-     * @throws InputException if the stream does not start like text; also see {@link Decompression#open}
+     * @see Decompression#open
      */
-    public static BufferedReader open(InputStream bytes, String name, CodingErrorAction undecodable)
-            throws IOException {
-        return decode(marked(bytes, name), name, undecodable);
+    public static InputStream open(InputStream bytes, String name) throws IOException {
+        BOMInputStream text = BOMInputStream.builder()
+                .setInputStream(Decompression.open(bytes, name))
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get();
+        Charset charset = text.hasBOM() ? Charset.forName(text.getBOMCharsetName()) : UTF_8;
+        return new BufferedInputStream(
+                charset.equals(UTF_8)
+                        ? text
+                        : ReaderInputStream.builder()
+                                .setReader(reader(text, charset, name, CodingErrorAction.REPORT))
+                                .setCharset(UTF_8)
+                                .get());
     }
 
     /**
-     * Returns the text of {@link #open} as UTF-8, for parsers that read bytes. Bytes that are UTF-8 already pass
-     * unchecked, so the parser reports invalid ones with {@link #undecodable}. The result supports marks.
+     * Returns the characters of a stream from {@link #open}.
+     *
+     * @param undecodable {@code REPORT} makes reading throw an {@link InputException} that names the encoding;
+     *     {@code REPLACE} suits logs, into which a program may print any bytes
      */
-    public static InputStream openUtf8(InputStream bytes, String name) throws IOException {
-        BOMInputStream marked = marked(bytes, name);
-        return new BufferedInputStream(
-                charsetOf(marked).equals(UTF_8)
-                        ? marked
-                        : ReaderInputStream.builder()
-                                .setReader(decode(marked, name, CodingErrorAction.REPORT))
-                                .setCharset(UTF_8)
-                                .get());
+    public static BufferedReader decode(InputStream utf8, String name, CodingErrorAction undecodable) {
+        return new BufferedReader(reader(utf8, UTF_8, name, undecodable));
     }
 
     /** Says that an input has bytes which are invalid in its encoding, and how to fix that. */
@@ -83,34 +87,8 @@ public final class TextFiles {
         return name + " is not valid " + charset + "; save it as UTF-8";
     }
 
-    private static BOMInputStream marked(InputStream bytes, String name) throws IOException {
-        return BOMInputStream.builder()
-                .setInputStream(Decompression.open(bytes, name))
-                .setByteOrderMarks(
-                        ByteOrderMark.UTF_8,
-                        ByteOrderMark.UTF_16LE,
-                        ByteOrderMark.UTF_16BE,
-                        ByteOrderMark.UTF_32LE,
-                        ByteOrderMark.UTF_32BE)
-                .get();
-    }
-
-    private static Charset charsetOf(BOMInputStream marked) throws IOException {
-        return marked.hasBOM() ? Charset.forName(marked.getBOMCharsetName()) : UTF_8;
-    }
-
-    private static BufferedReader decode(BOMInputStream marked, String name, CodingErrorAction undecodable)
-            throws IOException {
-        Charset charset = charsetOf(marked);
-        InputStream content = new BufferedInputStream(marked, SAMPLE_BYTES);
-        content.mark(SAMPLE_BYTES);
-        if (!isText(new String(content.readNBytes(SAMPLE_BYTES), charset))) {
-            throw new InputException(name + " is not valid " + charset + " but binary data, such as xz, zstd or UTF-16"
-                    + " without a byte order mark; decompress it, or save it as UTF-8");
-        }
-        content.reset();
-        Reader text = new InputStreamReader(content, charset.newDecoder().onMalformedInput(undecodable));
-        return new BufferedReader(new ProxyReader(text) {
+    private static Reader reader(InputStream bytes, Charset charset, String name, CodingErrorAction undecodable) {
+        return new ProxyReader(new InputStreamReader(bytes, charset.newDecoder().onMalformedInput(undecodable))) {
             @Override
             protected void handleIOException(IOException e) throws IOException {
                 if (e instanceof CharacterCodingException) {
@@ -118,13 +96,6 @@ public final class TextFiles {
                 }
                 throw e;
             }
-        });
-    }
-
-    /** Tells stray bytes in a text from binary data, which is damaged every few characters. */
-    private static boolean isText(String sample) {
-        long damaged = DAMAGE.matcher(sample).results().count();
-        return damaged <= 2
-                || damaged * 10 < DAMAGE.matcher(sample).replaceAll("").length();
+        };
     }
 }

@@ -27,12 +27,13 @@ class TextFilesTest {
     private static final String TEXT = "fsync took 5 µs on узел-1\r\n".repeat(3);
 
     private static String read(byte[] bytes, CodingErrorAction undecodable) throws IOException {
-        return IOUtils.toString(TextFiles.open(new ByteArrayInputStream(bytes), "in.txt", undecodable));
+        return IOUtils.toString(
+                TextFiles.decode(TextFiles.open(new ByteArrayInputStream(bytes), "in.txt"), "in.txt", undecodable));
     }
 
     @Test
     void honorsEachByteOrderMarkWithAndWithoutGzip() throws IOException {
-        for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
+        for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
             byte[] bytes = ("\uFEFF" + TEXT).getBytes(Charset.forName(charset));
 
             assertThat(read(bytes, REPORT)).as(charset).isEqualTo(TEXT);
@@ -42,19 +43,30 @@ class TextFilesTest {
     }
 
     @Test
-    void refusesBinaryDataInBothModes() throws IOException {
-        byte[] compressed = new byte[100];
-        new Random(1).nextBytes(compressed);
-        byte[] twice = gzip(gzip(TEXT.getBytes(UTF_8)));
+    void refusesAFileInAnotherEncodingOrWithBinaryData(@TempDir Path directory) throws IOException {
+        byte[] random = new byte[100];
+        new Random(1).nextBytes(random);
 
         for (byte[] bytes : List.of(
-                compressed, twice, TEXT.getBytes(UTF_16LE), TEXT.getBytes(UTF_16BE), "a: 1".getBytes(UTF_16LE))) {
-            for (CodingErrorAction mode : List.of(REPORT, REPLACE)) {
-                assertThatThrownBy(() -> read(bytes, mode))
-                        .isInstanceOf(InputException.class)
-                        .hasMessageContainingAll("in.txt is not valid UTF-8", "zstd", "UTF-16");
-            }
+                random,
+                gzip(gzip(TEXT.getBytes(UTF_8))),
+                TEXT.getBytes(UTF_16BE),
+                "a: 1".getBytes(UTF_16LE),
+                "\uFEFFa: 1".getBytes(Charset.forName("UTF-32LE")),
+                "\uFEFFa: 1".getBytes(Charset.forName("UTF-32BE")))) {
+            Path file = Files.write(directory.resolve("in.txt"), bytes);
+
+            assertThatThrownBy(() -> TextFiles.read(file))
+                    .isInstanceOf(InputException.class)
+                    .hasMessageStartingWith(file.toString())
+                    .hasMessageEndingWith("; save it as UTF-8");
         }
+    }
+
+    @Test
+    void namesUtf16ThatEndsWithinACharacter() {
+        assertThatThrownBy(() -> read(new byte[] {-1, -2, 'a', 0, 'b'}, REPORT))
+                .hasMessage("in.txt is not valid UTF-16LE; save it as UTF-8");
     }
 
     @Test

@@ -100,7 +100,7 @@ public final class RaftTraceReader {
     public static void read(Path file, Consumer<RaftEvent> events) {
         long line = 1;
         try (InputStream in = Files.newInputStream(file);
-                InputStream text = TextFiles.openUtf8(in, String.valueOf(file.getFileName()));
+                InputStream text = TextFiles.open(in, String.valueOf(file.getFileName()));
                 JsonParser json = JsonFactory.builder()
                         .streamReadConstraints(new JsonLimits())
                         .build()

@@ -333,7 +333,19 @@ class ClusterLogsTest {
                 HexFormat.of().parseHex("fd377a585a000004e6d6b4460200210116000000742fe5a3010001610a00000055"));
 
         assertThatThrownBy(() -> ClusterLogs.read(List.of(directory), SYSTEMS))
-                .hasMessageContainingAll("etcd.log.2.xz", "binary data, such as xz");
+                .hasMessageContainingAll("etcd.log.2.xz", "is not UTF-8 text; decompress it");
+    }
+
+    @Test
+    void namesARotatedLogThatIsNotText() throws IOException {
+        Path log = Files.writeString(directory.resolve("n1.log"), ETCD);
+        Path rotated = Files.writeString(directory.resolve("n1.log.1"), ETCD, StandardCharsets.UTF_16LE);
+
+        ClusterLogs.OtherFiles others =
+                ClusterLogs.read(List.of(log, rotated), SYSTEMS).get(0).others();
+
+        assertThat(others.unreadable()).containsExactly(rotated.toString());
+        assertThat(others.failures()).singleElement().asString().endsWith("save it as UTF-8");
     }
 
     @Test

@@ -81,8 +81,8 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
 
     private static boolean hasReportHeader(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return EtcdReport.isReportFile(new String(
-                    TextFiles.openUtf8(in, file.toString()).readNBytes(HEADER_BYTES), StandardCharsets.UTF_8));
+            return EtcdReport.isReportFile(
+                    new String(TextFiles.open(in, file.toString()).readNBytes(HEADER_BYTES), StandardCharsets.UTF_8));
         } catch (InputException unreadable) {
             return false; // The reader of histories reports it.
         } catch (IOException e) {

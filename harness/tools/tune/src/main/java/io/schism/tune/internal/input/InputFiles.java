@@ -2,9 +2,12 @@ package io.schism.tune.internal.input;
 
 import io.schism.base.InputException;
 import io.schism.base.spi.text.Decompression;
+import io.schism.base.spi.text.TextFiles;
+import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
@@ -15,6 +18,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -31,6 +35,18 @@ public final class InputFiles {
             files.addAll(find(path));
         }
         return files;
+    }
+
+    /** Returns the text of a file. A program may print any bytes, so those that are invalid are replaced. */
+    public static BufferedReader text(InputStream content, String file) throws IOException {
+        return TextFiles.decode(TextFiles.open(content, file), file, CodingErrorAction.REPLACE);
+    }
+
+    /** Explains a line of {@link #text} that was not understood, if it has zero bytes or invalid ones. */
+    public static Optional<IOException> blameEncoding(String file, String line) {
+        return line.contains("\0") || line.contains("\uFFFD")
+                ? Optional.of(new IOException(file + " is not UTF-8 text; decompress it, or save it as UTF-8"))
+                : Optional.empty();
     }
 
     private static List<Path> find(Path path) throws IOException {

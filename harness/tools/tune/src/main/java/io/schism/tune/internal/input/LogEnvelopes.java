@@ -4,7 +4,6 @@ import io.schism.base.InputException;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.LineSplitter;
-import io.schism.base.spi.text.TextFiles;
 import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.logtext.TimestampParser;
 import java.io.BufferedReader;
@@ -12,7 +11,6 @@ import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
-import java.nio.charset.CodingErrorAction;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -118,7 +116,7 @@ public final class LogEnvelopes {
     public static void read(String file, InputStream content, Predicate<String> wanted, Consumer<Message> consumer)
             throws IOException {
         LogEnvelopes envelopes = new LogEnvelopes(wanted, consumer);
-        try (BufferedReader text = TextFiles.open(content, file, CodingErrorAction.REPLACE)) {
+        try (BufferedReader text = InputFiles.text(content, file)) {
             char[] head = new char[HEAD_LENGTH];
             text.mark(HEAD_LENGTH);
             int length = Math.max(0, text.read(head));

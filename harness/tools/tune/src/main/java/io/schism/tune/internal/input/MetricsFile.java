@@ -2,13 +2,11 @@ package io.schism.tune.internal.input;
 
 import io.schism.base.InputException;
 import io.schism.base.spi.text.InputLimit;
-import io.schism.base.spi.text.TextFiles;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.LineNumberReader;
-import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,8 +70,7 @@ public final class MetricsFile {
      */
     public static Metrics read(Path path, Predicate<String> wanted) throws IOException {
         try (InputStream bytes = new FileInputStream(path.toFile());
-                LineNumberReader text =
-                        new LineNumberReader(TextFiles.open(bytes, path.toString(), CodingErrorAction.REPLACE))) {
+                LineNumberReader text = new LineNumberReader(InputFiles.text(bytes, path.toString()))) {
             int first = skipComments(path, text);
             if (first < 0) {
                 throw new IOException(path + " is empty; save the output of curl http://MEMBER:PORT/metrics");
@@ -137,8 +134,10 @@ public final class MetricsFile {
             Matcher found = SAMPLE.matcher(line);
             OptionalDouble value = found.matches() ? number(found.group(3)) : OptionalDouble.empty();
             if (value.isEmpty()) {
-                throw new IOException(path + ":" + number + " is not a Prometheus sample; remove that line if it is a"
-                        + " title or a prompt, or save a complete /metrics page, or a range query as JSON");
+                throw InputFiles.blameEncoding(path.toString(), line)
+                        .orElseGet(() -> new IOException(path + ":" + number + " is not a Prometheus sample; remove"
+                                + " that line if it is a title or a prompt, or save a complete /metrics page, or a"
+                                + " range query as JSON"));
             }
             if (!wanted.test(found.group(1)) && !found.group(1).equals(LAST_GC_TIME)) {
                 continue;

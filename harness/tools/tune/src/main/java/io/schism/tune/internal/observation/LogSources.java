@@ -7,7 +7,6 @@ import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.IndexedText;
-import io.schism.base.spi.text.TextFiles;
 import io.schism.core.spi.configuration.Configuration;
 import io.schism.tune.internal.input.InputFiles;
 import io.schism.tune.internal.input.LogEnvelopes;
@@ -17,7 +16,6 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
-import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -138,6 +136,9 @@ final class LogSources {
     /** The time of the last dated line of the current file. */
     private Instant lastTime = LogTimeline.UNDATED;
 
+    /** The first line of the current file. */
+    private String firstLine = "";
+
     /** The number of lines with which the current file begins and that no system recognized; negative after them. */
     private long foreignLines;
 
@@ -230,6 +231,7 @@ final class LogSources {
         Map<Key, Source> found = new LinkedHashMap<>();
         String stem = ROTATION.matcher(file).replaceFirst("");
         lastTime = LogTimeline.UNDATED;
+        firstLine = "";
         foreignLines = 0;
         traces.clear();
         try {
@@ -254,6 +256,7 @@ final class LogSources {
                     .forEach(deployment ->
                             own.forEach(source -> source.linesByDeployment.put(deployment, (long) Integer.MAX_VALUE)));
         } else {
+            InputFiles.blameEncoding(file, firstLine).ifPresent(cause -> failures.put(file, cause));
             (unparsed.isEmpty() ? skipped : damaged).add(file);
         }
     }
@@ -276,8 +279,7 @@ final class LogSources {
     private void readConfiguration(String file, InputStream content) throws IOException {
         StringWriter text = new StringWriter();
         try {
-            IOUtils.copyLarge(
-                    TextFiles.open(content, file, CodingErrorAction.REPLACE), text, 0, MAX_CONFIGURATION_LENGTH);
+            IOUtils.copyLarge(InputFiles.text(content, file), text, 0, MAX_CONFIGURATION_LENGTH);
         } catch (InputException e) {
             failures.put(file, new IOException(e.getMessage(), e));
             damaged.add(file);
@@ -322,6 +324,9 @@ final class LogSources {
 
     private void accept(Map<Key, Source> found, String file, String stem, Reading reading) {
         LogEnvelopes.Message message = reading.message();
+        if (foreignLines == 0) {
+            firstLine = message.text();
+        }
         foreignLines = reading.system().isPresent() || foreignLines < 0 ? -1 : foreignLines + 1;
         Instant time = message.time().orElse(lastTime); // as for a stack trace
         lastTime = time;

@@ -56,7 +56,7 @@ class MetricsFileTest {
 
     @Test
     void namesUtf16WithoutAMark() {
-        assertThatThrownBy(() -> read(PAGE.getBytes(UTF_16LE))).hasMessageContaining("UTF-16 without");
+        assertThatThrownBy(() -> read(PAGE.getBytes(UTF_16LE))).hasMessageContaining("is not UTF-8 text");
     }
 
     @ParameterizedTest
