@@ -60,6 +60,7 @@
     <!-- The modules of Ratis must have one version, so move only to one that also has ratis-metrics-default. -->
     <ratis.version>3.3.0</ratis.version>
     <jraft.version>1.4.1</jraft.version>
+    <!-- 0.8.8 does not resolve: its dependency io.vertx:vertx-grpc:4.5.32 cannot be downloaded. -->
     <jetcd.version>0.8.7</jetcd.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <immutables.version>2.12.3</immutables.version>

@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency>
+      <!-- The release whose bugs this example shows. -->
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>
       <version>1.1.4.Final</version>

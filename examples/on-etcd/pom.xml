@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency>
+      <!-- 0.8.8 does not resolve: its dependency io.vertx:vertx-grpc:4.5.32 cannot be downloaded. -->
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <version>0.8.7</version>

@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency>
+      <!-- RheaKV uses the API of SLF4J 1.7. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <version>1.7.36</version>

@@ -13,6 +13,7 @@
   </properties>
 
   <dependencies>
+    <!-- The modules of Ratis must have one version, and ratis-metrics-default has no later release. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>

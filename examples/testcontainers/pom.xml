@@ -53,6 +53,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Matches jetcd-test, which has no later release. -->
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <version>0.8.6</version>

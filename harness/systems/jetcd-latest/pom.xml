@@ -10,7 +10,7 @@
   </parent>
   <artifactId>schism-jetcd-latest</artifactId>
   <packaging>pom</packaging>
-  <description>The libraries of the newest jetcd release, on which the harness runs the adapter of schism-jetcd.</description>
+  <description>The libraries of the newest jetcd release that resolves, on which the harness runs the adapter of schism-jetcd.</description>
 
   <properties>
     <!-- Held back to the minor version that this release declares, so that it is tested as applications run it. -->

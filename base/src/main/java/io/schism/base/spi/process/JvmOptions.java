@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Options for every JVM that runs on Schism's class path. Libraries such as Netty and Protobuf load native code and use
+ * Options for every JVM that runs on Schism's class path. Schism and its libraries call native code and use
  * {@code sun.misc.Unsafe}, and the JVM warns about both. The launcher {@code ./schism} passes the same ones.
  */
 public final class JvmOptions {
