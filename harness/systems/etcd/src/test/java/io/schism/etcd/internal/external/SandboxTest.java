@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import shaded.schism.com.google.protobuf.Message;
 import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
 import shaded.schism.io.etcd.jetcd.api.CampaignRequest;
 import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
@@ -77,7 +78,7 @@ class SandboxTest {
                 LockRequest.newBuilder().setName(Bytes.of("l")).setLease(own).build();
 
         assertThat(sandbox.toCluster(lock).getName()).isEqualTo(Bytes.of("p/l"));
-        Stream.of(
+        Stream.<Message.Builder>of(
                         LeaseRevokeRequest.newBuilder().setID(7),
                         LeaseKeepAliveRequest.newBuilder().setID(7),
                         PutRequest.newBuilder().setLease(7),
