@@ -71,6 +71,16 @@ class PublicApiTest {
                         "  protected new()");
     }
 
+    @Test
+    void findsNoNameInAStringOrAnOption() {
+        UserDocs docs = UserDocs.of(
+                List.of("start(\"ONE.two()\", -Target.LEADER);"),
+                List.of("Pass `--enable-native-access=ALL-UNNAMED` to `Cluster`."));
+
+        assertThat(docs.members()).containsExactlyInAnyOrder("start", "Target", "LEADER", "Cluster");
+        assertThat(docs.types()).containsExactly("Cluster");
+    }
+
     /** Each row turns a line of today's promise into that of an earlier build. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', emptyValue = "", textBlock = """

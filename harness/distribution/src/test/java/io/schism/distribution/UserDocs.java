@@ -23,6 +23,10 @@ record UserDocs(Set<String> types, Set<String> members) {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern IMPORT = Pattern.compile("import (?:static )?io\\.schism\\.[a-z.]+(\\w+)");
     private static final Pattern CODE = Pattern.compile("(?s)(```java.*?```)|```.*?```|(`[^`\\n]+`)");
+
+    /** What is no Java name: a string literal, and words that hyphens join, such as {@code ALL-UNNAMED}. */
+    private static final Pattern NO_NAME = Pattern.compile("\"[^\"\\n]*\"|\\b\\w+(?:-\\w+)+");
+
     private static final Pattern TYPE = Pattern.compile("\\b([A-Z]\\w+)");
     private static final Pattern MEMBER = Pattern.compile("(\\w+)\\(|(?:::|`|\\.)(\\w+)|\\b([A-Z]\\w*)");
 
@@ -32,8 +36,13 @@ record UserDocs(Set<String> types, Set<String> members) {
         List<Path> pages = new ArrayList<>(files(".md", "examples", "docs/how-to", "docs/reference"));
         Stream.of("README.md", "checkers/README.md", "harness/systems/sofajraft/README.md", "docs/getting-started.md")
                 .forEach(page -> pages.add(ROOT.resolve(page)));
+        return of(examples, texts(pages));
+    }
+
+    /** Finds them in the texts of Java files and of Markdown pages. */
+    static UserDocs of(List<String> examples, List<String> pages) {
         List<String> snippets =
-                texts(pages).stream().flatMap(page -> matches(CODE, page)).toList();
+                pages.stream().flatMap(page -> matches(CODE, page)).toList();
         return new UserDocs(
                 Stream.concat(matches(IMPORT, examples), matches(TYPE, snippets))
                         .collect(toSet()),
@@ -59,7 +68,8 @@ record UserDocs(Set<String> types, Set<String> members) {
     }
 
     private static Stream<String> matches(Pattern pattern, List<String> texts) {
-        return texts.stream().flatMap(text -> matches(pattern, text));
+        return texts.stream()
+                .flatMap(text -> matches(pattern, NO_NAME.matcher(text).replaceAll(" ")));
     }
 
     private static List<String> texts(List<Path> files) throws IOException {
