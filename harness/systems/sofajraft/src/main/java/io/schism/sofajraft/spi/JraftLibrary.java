@@ -118,7 +118,6 @@ public record JraftLibrary<S extends StateMachine>(
             case MessageLite message -> ApplicationResponse.of(message.toByteArray());
             case CharSequence _, Number _, Boolean _, Enum<?> _ ->
                 new ApplicationResponse(false, Payload.utf8(result.toString()));
-
             default ->
                 throw new UsageException("a closure or query returned a "
                         + result.getClass().getName() + "; return a byte[], a String, a number or a protobuf message");

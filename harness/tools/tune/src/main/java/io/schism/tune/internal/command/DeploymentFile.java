@@ -152,10 +152,9 @@ final class DeploymentFile {
                     settings.entrySet().forEach(setting -> words.addAll(List.of(option, setting.toString())));
                 case List<?> items -> items.forEach(item -> words.addAll(List.of(option, item.toString())));
                 case Boolean _ -> words.add(option + "=" + value);
-                default ->
-                    words.addAll(List.of(
-                            option,
-                            value instanceof String || value instanceof Path ? value.toString() : input.text()));
+                case String text -> words.addAll(List.of(option, text));
+                case Path file -> words.addAll(List.of(option, file.toString()));
+                case null, default -> words.addAll(List.of(option, input.text()));
             }
         }
         return words;
