@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
 import io.schism.base.spi.process.Subprocess;
+import io.schism.linux.PtraceOnlyKernel;
 import io.schism.linux.Requires;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -62,6 +64,18 @@ class JdkOnlyIT {
     void processClusterRejectsFaultsThatTheKernelDenies() throws IOException {
         assertThat(run(64, myStore(LINUX, "--faults=partition"))).contains("sock_diag");
         assertThat(run(64, myStore(LINUX, "--faults=disk"))).contains("cannot mount a disk");
+    }
+
+    @Test
+    void saysInOneLineThatClockFaultsNeedPtrace(@TempDir Path directory) throws IOException {
+        ProcessBuilder clock = myStore(LINUX, "--faults=clock:bump");
+        clock.environment()
+                .put("LD_PRELOAD", PtraceOnlyKernel.library(directory).toString());
+
+        assertThat(run(64, clock).lines().filter(line -> line.contains("vDSO")))
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .contains("ptrace", "or run without clock faults")
+                .hasSizeLessThan(400);
     }
 
     @Test

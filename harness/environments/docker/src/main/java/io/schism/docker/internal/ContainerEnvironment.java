@@ -149,7 +149,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
                 this::sidecar);
         this.processes = new ContainerProcesses(client, freezer, host, this::sidecar, this);
         this.clocks = new VdsoClocks(
-                node -> processes.pid(node).map(pid -> tracers.attach(node, pid)),
+                node -> processes.pid(node).map(pid -> tracers.attach(node, pid, () -> processes.isPaused(node, pid))),
                 processes::withNodeLock,
                 () -> noCgroups.or(() -> tracers.unsupportedReason(Node.CLIENTS)),
                 setup.monotonicUnsupportedReason());

@@ -51,6 +51,9 @@ final class ContainerProcesses implements ProcessControl {
     /** The host PID of each node that was running when the engine was last asked. */
     private final Map<Node, Long> lastPids = new ConcurrentHashMap<>();
 
+    /** The host PID of each node that {@link #pause} has stopped and {@link #resume} has not continued. */
+    private final Map<Node, Long> pausedPids = new ConcurrentHashMap<>();
+
     /** The steps that depend on who created the containers. Called with the node's lock. */
     interface Owner {
         /** Starts a node that is down, and reapplies its active faults. */
@@ -193,6 +196,7 @@ final class ContainerProcesses implements ProcessControl {
         }
         Optional.ofNullable(state.getFinishedAt()).ifPresent(time -> previousExits.put(node, Instant.parse(time)));
         exits.release(node);
+        pausedPids.remove(node);
         try {
             owner.restart(node);
         } catch (NotModifiedException e) {
@@ -212,6 +216,7 @@ final class ContainerProcesses implements ProcessControl {
     private void stop(Node node) {
         ContainerState state = inspect(node);
         stopOrContinue(node, state, "STOP");
+        pid(state).ifPresent(pid -> pausedPids.put(node, pid));
         if (Boolean.TRUE.equals(state.getPaused())) {
             return; // the signal is delivered when the container thaws
         }
@@ -230,7 +235,13 @@ final class ContainerProcesses implements ProcessControl {
             if (state(node, state) == State.PAUSED) {
                 stopOrContinue(node, state, "CONT");
             }
+            pausedPids.remove(node);
         });
+    }
+
+    /** Returns whether {@link #pause} holds the node's process with this PID. A freeze hides that in {@code /proc}. */
+    boolean isPaused(Node node, long pid) {
+        return Long.valueOf(pid).equals(pausedPids.get(node));
     }
 
     private void stopOrContinue(Node node, ContainerState state, String signal) {

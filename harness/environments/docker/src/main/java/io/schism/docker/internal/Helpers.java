@@ -27,6 +27,9 @@ import java.util.function.Consumer;
 
 /** Starts the helper containers through which a run reaches other containers and injects faults. Thread-safe. */
 final class Helpers {
+    /** The only directory of a tracer in which it can create a program. */
+    static final String TRACER_DIRECTORY = "/schism";
+
     private static final int PROBE_TIMEOUT_MILLIS = 1000;
 
     private final DockerClient client;
@@ -100,6 +103,7 @@ final class Helpers {
                         .withPidMode("container:" + container)
                         .withNetworkMode(networkMode)
                         .withReadonlyRootfs(true)
+                        .withTmpFs(Map.of(TRACER_DIRECTORY, "exec,size=128k,mode=700"))
                         .withSecurityOpts(List.of("no-new-privileges"))
                         .withCapDrop(Capability.ALL)
                         .withCapAdd(Capability.SYS_PTRACE, Capability.KILL, Capability.DAC_OVERRIDE)));

@@ -3,20 +3,21 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.ResourceText;
-import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.Sidecar;
+import io.schism.linux.spi.clock.Seize;
 import io.schism.linux.spi.clock.TargetProcess;
 import io.schism.linux.spi.clock.VdsoClocks;
 import io.schism.linux.spi.machine.MachineShell;
 import io.schism.linux.spi.machine.ShellProcess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
+import java.io.Closeable;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -66,18 +67,22 @@ final class Tracers {
         String sidecarId = sidecars.apply(node).sidecarId();
         try (Tracer tracer = new Tracer(helpers.tracer(node + "-probe", sidecarId), 0)) {
             return VdsoClocks.probe(new TracedProcess(
-                    sidecars.apply(node).withContainer(sidecarId), 0, 1, tracer.shell, freezer, host));
+                    sidecars.apply(node).withContainer(sidecarId), 0, 1, tracer.shell, freezer, host, () -> false));
         } catch (EnvironmentException | FaultException e) {
             return Optional.of("a container with SYS_PTRACE cannot access the memory of a node (" + e.getMessage()
                     + "); use an engine that grants SYS_PTRACE, or disable clock faults");
         }
     }
 
-    /** Returns a handle to the node's process. A changed {@code pid} indicates a restart and replaces the tracer. */
-    TargetProcess attach(Node node, long pid) {
+    /**
+     * Returns a handle to the node's process. A changed {@code pid} indicates a restart and replaces the tracer.
+     *
+     * @param paused whether the process has been sent SIGSTOP, and no SIGCONT since
+     */
+    TargetProcess attach(Node node, long pid, BooleanSupplier paused) {
         Tracer tracer = tracer(node, pid);
         return new TracedProcess(
-                sidecars.apply(node), pid, wrapped ? tracer.serverPid() : 1, tracer.shell, freezer, host);
+                sidecars.apply(node), pid, wrapped ? tracer.serverPid() : 1, tracer.shell, freezer, host, paused);
     }
 
     /** Signals the descendants of a node's PID 1, which the engine does not reach. */
@@ -135,15 +140,15 @@ final class Tracers {
      * The server in a container, as seen from a tracer in the same PID namespace.
      *
      * <p>PID 1 ignores SIGSTOP from its own namespace, so it must be stopped from outside: with a signal if it is
-     * visible on this host (1 to 2 ms), otherwise with {@code docker pause} (about 30 ms).
+     * visible on this host (1 to 2 ms), otherwise with {@code docker pause} (about 30 ms). A process that a
+     * signal has stopped must not be frozen as well, because {@link Seize} would block.
      */
     private static final class TracedProcess extends ShellProcess {
-        private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
-
         private final Sidecar sidecar;
         private final long pid;
         private final Freezer freezer;
         private final HostProcesses host;
+        private final BooleanSupplier paused;
 
         /**
          * Creates a handle for a process in a node's container.
@@ -153,8 +158,15 @@ final class Tracers {
          * @param innerPid the PID of the process inside the container
          */
         TracedProcess(
-                Sidecar sidecar, long pid, long innerPid, MachineShell shell, Freezer freezer, HostProcesses host) {
-            super(shell, innerPid);
+                Sidecar sidecar,
+                long pid,
+                long innerPid,
+                MachineShell shell,
+                Freezer freezer,
+                HostProcesses host,
+                BooleanSupplier paused) {
+            super(shell, innerPid, Helpers.TRACER_DIRECTORY);
+            this.paused = paused;
             this.sidecar = sidecar;
             this.pid = pid;
             this.freezer = freezer;
@@ -178,35 +190,42 @@ final class Tracers {
 
         @Override
         public Stopped stop() throws IOException {
-            Optional<Boolean> alreadyStopped =
-                    freezer.frozen(sidecar.container()) ? Optional.empty() : host.isStopped(pid, sidecar);
-            if (alreadyStopped.isPresent()) {
-                if (alreadyStopped.get()) {
-                    return stoppedUntil(() -> {});
+            String container = sidecar.container();
+            boolean frozen = freezer.frozen(container);
+            if (paused.getAsBoolean() || (!frozen && isStopped())) {
+                if (frozen) {
+                    freezer.thaw(container);
                 }
-                if (host.signal("STOP", pid, sidecar)) {
-                    Stopped stopped = stoppedUntil(() -> host.signal("CONT", pid, sidecar));
-                    awaitStopped(stopped);
-                    return stopped;
-                }
+                return onceStopped(() -> {
+                    try {
+                        var _ = awaitStopped();
+                    } finally {
+                        if (frozen) {
+                            freezer.freeze(container);
+                        }
+                    }
+                });
             }
-            boolean frozenByUs = freezer.freeze(sidecar.container());
+            if (!frozen && host.signal("STOP", pid, sidecar)) {
+                return onceStopped(() -> host.signal("CONT", pid, sidecar));
+            }
+            boolean frozenByUs = freezer.freeze(container);
             return stoppedUntil(() -> {
                 if (frozenByUs) {
-                    freezer.thaw(sidecar.container());
+                    freezer.thaw(container);
                 }
             });
         }
 
-        private void awaitStopped(Stopped stopped) throws IOException {
-            Deadline deadline = Deadline.after(STOP_TIMEOUT);
-            while (!host.isStopped(pid, sidecar)
-                    .orElse(true)) { // if the process has exited, the next memory read fails
-                if (deadline.passed()) {
-                    stopped.close();
-                    throw new IOException(this + " did not stop within 5 s of SIGSTOP");
+        private Stopped onceStopped(Closeable release) throws IOException {
+            try {
+                if (!awaitStopped()) {
+                    throw new IOException(this + " did not stop after SIGSTOP");
                 }
-                Thread.onSpinWait();
+                return stoppedUntil(release);
+            } catch (IOException e) {
+                release.close();
+                throw e;
             }
         }
 

@@ -11,6 +11,7 @@ import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Shell;
 import io.schism.base.spi.process.Subprocess;
 import io.schism.base.spi.thread.Deadline;
+import io.schism.linux.spi.clock.LocalSeize;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
@@ -148,7 +149,7 @@ final class NodeProcess {
         command.set(0, SearchPath.withOwnJava(command.getFirst()));
         List<String> arguments = new ArrayList<>(List.of(LAUNCHER_MARKER));
         arguments.addAll(JvmOptions.withClassData(command, launch.environment()));
-        ProcessBuilder builder = shell.prepare(readsInput ? SCRIPT : NO_STDIN_SCRIPT, arguments);
+        ProcessBuilder builder = LocalSeize.traceable(shell.prepare(readsInput ? SCRIPT : NO_STDIN_SCRIPT, arguments));
         if (launch.stdioHandler().isEmpty()) {
             builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         }

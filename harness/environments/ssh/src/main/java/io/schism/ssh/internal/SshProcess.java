@@ -12,7 +12,7 @@ final class SshProcess extends ShellProcess {
     private final long pid;
 
     SshProcess(SshMachine machine, long pid) {
-        super(machine.shell(), pid);
+        super(machine.shell(), pid, "$run");
         this.machine = machine;
         this.pid = pid;
     }
@@ -45,7 +45,7 @@ final class SshProcess extends ShellProcess {
     public Stopped stop() throws IOException {
         try {
             boolean mustResume = machine.run("suspend_process", pid).equals("stopped");
-            return stoppedUntil(mustResume ? () -> machine.run("signal", "CONT", pid) : () -> {});
+            return stoppedUntil(mustResume ? () -> machine.run("signal", "CONT", pid) : this::awaitStopped);
         } catch (FaultException e) {
             throw new IOException("could not stop " + this + ": " + e.getMessage(), e);
         }

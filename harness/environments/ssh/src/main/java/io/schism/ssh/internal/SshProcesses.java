@@ -215,9 +215,11 @@ final class SshProcesses implements ProcessControl {
 
     @Override
     public void resume(Node node) {
-        if (state(node) == State.PAUSED) {
-            signal(node, "CONT", State.RUNNING);
-        }
+        withNodeLock(node, () -> {
+            if (state(node) == State.PAUSED) {
+                signal(node, "CONT", State.RUNNING);
+            }
+        });
     }
 
     private void signal(Node node, String signal, State expected) {

@@ -9,6 +9,8 @@ import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.base.spi.process.SearchPath;
+import io.schism.base.spi.process.Subprocess;
+import io.schism.linux.PtraceOnlyKernel;
 import io.schism.linux.Requires;
 import io.schism.linux.spi.clock.VdsoClocks;
 import io.schism.nemesis.control.ClockControl;
@@ -153,8 +155,17 @@ final class SshEnvironmentIT {
     }
 
     @Test
-    void keepsClockSkewAcrossPauseAndRestart() {
-        try (SshEnvironment environment = environment("m1")) {
+    void keepsClockSkewAcrossPauseAndRestartWhereOnlyATracerMayWrite() throws IOException {
+        Path ssh = Files.writeString(
+                directory.resolve("ssh-to-ptrace-only-kernel"),
+                "#!/bin/sh\nLD_PRELOAD=" + PtraceOnlyKernel.library(directory) + " exec " + machines.ssh()
+                        + " \"$@\"\n");
+        assertThat(ssh.toFile().setExecutable(true)).isTrue();
+        assertThat(Subprocess.run(Duration.ofMinutes(1), ssh.toString(), "m1", PtraceOnlyKernel.UNTRACED_WRITE)
+                        .output())
+                .contains(PtraceOnlyKernel.REFUSAL);
+        try (SshEnvironment environment = SshEnvironment.create(
+                new SshClient(ssh.toString()), KillableHarnessMain.sleeperOptions(List.of("m1"), logs))) {
             ClockControl clocks = environment.clocks().orElseThrow();
             assumeTrue(VdsoClocks.probe().isEmpty(), "needs a kernel that lets the vDSO be changed");
             assertThat(clocks.unsupportedReason()).isEmpty();

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A local process, accessed through {@code /proc}. Needs no privileges for child processes. */
+/** A local process, accessed through {@code /proc}. Needs no privileges for a traceable child process. */
 final class LocalProcess implements TargetProcess {
     /**
      * The maximum number of polls, 1 ms apart, while waiting for the process to stop. The limit is high because a
@@ -72,9 +72,7 @@ final class LocalProcess implements TargetProcess {
 
     @Override
     public void write(long address, byte[] bytes) throws IOException {
-        try (ProcessMemory memory = new ProcessMemory(pid)) {
-            memory.write(address, bytes);
-        }
+        LocalSeize.write(pid, address, bytes);
     }
 
     @Override
@@ -82,7 +80,10 @@ final class LocalProcess implements TargetProcess {
         boolean alreadyStopped = stopped();
         if (!alreadyStopped) {
             signal("STOP");
-            awaitStopped();
+            if (!awaitStopped()) {
+                signal("CONT");
+                throw new IOException("process " + pid + " did not stop within " + MAX_POLLS + " ms");
+            }
         }
         return new Stopped() {
             @Override
@@ -97,22 +98,23 @@ final class LocalProcess implements TargetProcess {
 
             @Override
             public void close() throws IOException {
-                if (!alreadyStopped) {
+                if (alreadyStopped) {
+                    var _ = awaitStopped();
+                } else {
                     signal("CONT");
                 }
             }
         };
     }
 
-    private void awaitStopped() throws IOException {
+    private boolean awaitStopped() throws IOException {
         for (int i = 0; i < MAX_POLLS; i++) {
             if (stopped()) {
-                return;
+                return true;
             }
             sleep(1);
         }
-        signal("CONT");
-        throw new IOException("process " + pid + " did not stop within " + MAX_POLLS + " ms");
+        return false;
     }
 
     private boolean stopped() throws IOException {

@@ -20,7 +20,7 @@ import java.util.Optional;
  * returns to it later. Not thread-safe.
  *
  * <p>The location of the jump and the order of the steps follow Chaos Mesh's TimeChaos. Schism adds the drift, and
- * places the stub in the padding, which needs neither ptrace nor a new memory mapping.
+ * places the stub in the padding, which needs no new memory mapping.
  */
 final class SkewedProcess {
     private static final int MAX_ATTEMPTS = 50;

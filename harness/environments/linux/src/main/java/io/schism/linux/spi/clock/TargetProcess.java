@@ -24,7 +24,8 @@ public interface TargetProcess {
 
     /**
      * Stops all threads of the process and waits until they have stopped. Closing the result resumes the process,
-     * unless it was already stopped.
+     * unless it was already stopped. In that case it waits until the process shows as stopped again, because a
+     * {@link #write} makes it show as running for a moment.
      */
     Stopped stop() throws IOException;
 
@@ -47,7 +48,7 @@ public interface TargetProcess {
     /** Arranges for a write in case the harness dies. Does nothing by default, for processes that die with it. */
     default void writeIfAbandoned(long address, byte[] bytes) throws IOException {}
 
-    /** Returns a process of this machine, accessed through {@code /proc}. Child processes need no privileges. */
+    /** Returns a process of this machine. A {@linkplain LocalSeize#traceable traceable} child needs no privileges. */
     static TargetProcess local(long pid) {
         return new LocalProcess(pid);
     }

@@ -29,18 +29,19 @@ final class VdsoProbe {
             return Optional.of("clock faults patch the vDSO, which requires Linux, but this machine runs " + system
                     + "; use --env docker or a Linux machine");
         }
-        Process child;
         try {
-            child = new ProcessBuilder("sleep", "10").start();
+            Process child = LocalSeize.traceable(new ProcessBuilder("sh", "-c", "echo; read -r line"))
+                    .start();
+            try {
+                var _ = child.getInputStream().read(); // wait for the last exec
+                Optional<String> reason = unsupportedReason(new LocalProcess(child.pid()));
+                supportedLocally = reason.isEmpty();
+                return reason;
+            } finally {
+                child.destroyForcibly();
+            }
         } catch (IOException e) {
             return Optional.of("could not start a probe process for clock faults: " + e.getMessage());
-        }
-        try {
-            Optional<String> reason = unsupportedReason(new LocalProcess(child.pid()));
-            supportedLocally = reason.isEmpty();
-            return reason;
-        } finally {
-            child.destroyForcibly();
         }
     }
 
@@ -61,7 +62,7 @@ final class VdsoProbe {
                     : Optional.of("a write to the vDSO of " + process + " could not be read back");
         } catch (IOException e) {
             return Optional.of("could not patch the vDSO of " + process + " (" + e.getMessage()
-                    + "); hardened kernels reject writes to /proc/PID/mem: allow them (proc_mem.force_override=always)"
+                    + "); use a machine that lets Schism trace its nodes with ptrace and change their code,"
                     + " or run without clock faults");
         }
     }

@@ -1,8 +1,12 @@
 package io.schism.linux.spi.machine;
 
+import io.schism.base.spi.thread.Deadline;
+import io.schism.linux.spi.clock.Seize;
 import io.schism.linux.spi.clock.TargetProcess;
 import io.schism.nemesis.FaultException;
+import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -12,12 +16,22 @@ import java.util.List;
  * because they are faster than starting a program.
  */
 public abstract class ShellProcess implements TargetProcess {
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
     private final MachineShell shell;
+    private final long pid;
+    private final String seize;
     private final String procDirectory;
 
-    /** Creates a handle for the process with the given PID, as seen from the shell's PID namespace. */
-    protected ShellProcess(MachineShell shell, long pid) {
+    /**
+     * Creates a handle for the process with the given PID, as seen from the shell's PID namespace.
+     *
+     * @param directory where the shell can create and run the program of {@link Seize}; the shell expands it
+     */
+    protected ShellProcess(MachineShell shell, long pid, String directory) {
         this.shell = shell;
+        this.pid = pid;
+        this.seize = directory + "/seize";
         this.procDirectory = "/proc/" + pid;
     }
 
@@ -68,25 +82,48 @@ public abstract class ShellProcess implements TargetProcess {
 
     @Override
     public void write(long address, byte[] bytes) throws IOException {
-        run(writeCommand(address, bytes));
+        // The shell's own error would quote the whole command.
+        String output = run(writeCommand(address, bytes) + "; printf '\\n%s' $?");
+        int lastLine = output.lastIndexOf('\n') + 1;
+        int status = Integer.parseInt(output.substring(lastLine));
+        if (status != 0) {
+            throw Seize.failure(output.substring(0, lastLine), status);
+        }
     }
 
     /** Returns the shell command that writes to the memory of the process. */
     protected final String writeCommand(long address, byte[] bytes) {
-        return "(set -o pipefail; base64 -d <<<'" + Base64.getEncoder().encodeToString(bytes)
-                + "' | dd of=" + procDirectory + "/mem bs=" + bytes.length + " seek=" + address
-                + " iflag=fullblock oflag=seek_bytes conv=notrunc status=none)";
+        return "(set -o pipefail; " + Seize.installCommand(seize) + " && "
+                + Seize.writeCommand(seize, pid, address, bytes) + ")";
+    }
+
+    /** Returns whether a signal has stopped all threads, or the process has exited. */
+    protected final boolean isStopped() throws IOException {
+        return run("for task in " + procDirectory + "/task/*/stat; do read -r line <$task &&"
+                        + " [[ ${line##*) } != [TtZX]* ]] && echo running && break; done 2>/dev/null; true")
+                .isEmpty();
+    }
+
+    /** Waits a few seconds for {@link #isStopped}, and returns whether it holds. */
+    protected final boolean awaitStopped() throws IOException {
+        Deadline deadline = Deadline.after(STOP_TIMEOUT);
+        while (!isStopped()) {
+            if (!deadline.sleepBeforeRetry(Duration.ofMillis(1))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns a handle to the stopped process that runs {@code release} when closed. */
-    protected final Stopped stoppedUntil(Runnable release) {
+    protected final Stopped stoppedUntil(Closeable release) {
         return new StoppedUntilReleased(release);
     }
 
     private final class StoppedUntilReleased implements Stopped {
-        private final Runnable release;
+        private final Closeable release;
 
-        StoppedUntilReleased(Runnable release) {
+        StoppedUntilReleased(Closeable release) {
             this.release = release;
         }
 
@@ -103,8 +140,8 @@ public abstract class ShellProcess implements TargetProcess {
         }
 
         @Override
-        public void close() {
-            release.run();
+        public void close() throws IOException {
+            release.close();
         }
     }
 

@@ -5,8 +5,8 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 
 /**
- * The memory of a local process, accessed through {@code /proc/PID/mem}. Writes also succeed on read-only pages, such
- * as code. Needs no privileges for child processes. Not thread-safe.
+ * The memory of a local process, accessed through {@code /proc/PID/mem}. Only the thread that traces the process
+ * can rely on writing to read-only pages, such as code. Needs no privileges for child processes. Not thread-safe.
  */
 public final class ProcessMemory implements AutoCloseable {
     private final RandomAccessFile file;

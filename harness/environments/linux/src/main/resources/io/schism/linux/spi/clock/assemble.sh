@@ -1,6 +1,6 @@
 #!/bin/sh
 # Assembles the .s files into the .hex files that Schism loads. Requires binutils for both architectures.
-# StubBytesTest reassembles them and compares the bytes if the assemblers are installed.
+# StubBytesIT reassembles them and compares the bytes if the assemblers are installed.
 set -eu
 cd "$(dirname "$0")"
 make() { # make NAME TOOL-PREFIX
@@ -12,3 +12,5 @@ make() { # make NAME TOOL-PREFIX
 }
 make x86_64 x86_64-linux-gnu-
 make aarch64 aarch64-linux-gnu-
+make seize-x86_64 x86_64-linux-gnu-
+make seize-aarch64 aarch64-linux-gnu-

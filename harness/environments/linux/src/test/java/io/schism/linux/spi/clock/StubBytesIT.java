@@ -17,18 +17,27 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 class StubBytesIT {
     @ParameterizedTest
-    @CsvSource({"X86_64, x86_64.s, x86_64-linux-gnu-", "AARCH64, aarch64.s, aarch64-linux-gnu-"})
-    void hexFileMatchesAssembledSource(Stub stub, String source, String tools, @TempDir Path directory)
-            throws Exception {
+    @CsvSource({"X86_64, x86_64", "AARCH64, aarch64"})
+    void hexFilesMatchAssembledSources(Stub stub, String architecture, @TempDir Path directory) throws Exception {
+        String tools = architecture + "-linux-gnu-";
         assumeTrue(isOnPath(tools + "as"), "needs " + tools + "as (Debian: binutils, binutils-aarch64-linux-gnu)");
-        Path assembly = directory.resolve(source);
+        copy("seize-header.s", directory);
+
+        assertThat(assemble(architecture + ".s", tools, directory)).isEqualTo(stub.code());
+        assertThat(assemble("seize-" + architecture + ".s", tools, directory)).isEqualTo(Seize.program(architecture));
+    }
+
+    private static void copy(String source, Path directory) throws IOException {
         try (InputStream in = Stub.class.getResourceAsStream(source)) {
-            Files.copy(in, assembly);
+            Files.copy(in, directory.resolve(source));
         }
+    }
+
+    private static byte[] assemble(String source, String tools, Path directory) throws Exception {
+        copy(source, directory);
         run(directory, tools + "as", "-o", "stub.o", source);
         run(directory, tools + "objcopy", "-O", "binary", "-j", ".text", "stub.o", "stub.bin");
-
-        assertThat(Files.readAllBytes(directory.resolve("stub.bin"))).isEqualTo(stub.code());
+        return Files.readAllBytes(directory.resolve("stub.bin"));
     }
 
     private static boolean isOnPath(String program) {

@@ -109,11 +109,12 @@ class VdsoClocksIT {
     @Test
     void threadInterruptedInsideStubSurvivesHeal() throws Exception {
         Requires.program("perl", "perl");
-        Process perl = new ProcessBuilder("perl", "-MPOSIX", "-e", """
+        Process perl = LocalSeize.traceable(new ProcessBuilder("perl", "-MPOSIX", "-e", """
         $| = 1;
         sigaction(SIGUSR1, POSIX::SigAction->new(sub { print "interrupted\\n"; <STDIN>; $back = 1 }));
         while (1) { $back = 0; print "running\\n"; $now = time until $back }
-        """).start();
+        """))
+                .start();
         try (BufferedReader output = perl.inputReader(StandardCharsets.US_ASCII)) {
             assertThat(output.readLine()).isEqualTo("running");
             SkewedProcess skewed = SkewedProcess.of(new LocalProcess(perl.pid()));
@@ -215,14 +216,14 @@ class VdsoClocksIT {
         private final BufferedReader responses;
 
         ChildClock() throws IOException {
-            process = new ProcessBuilder(
+            process = LocalSeize.traceable(new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
                             "-Xmx32m",
                             "-XX:TieredStopAtLevel=1",
                             "-cp",
                             System.getProperty("java.class.path"),
-                            ClockReporter.class.getName())
+                            ClockReporter.class.getName()))
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             responses = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.US_ASCII));

@@ -12,7 +12,8 @@ class VdsoProbeIT {
     @Test
     void waitsForAProcessThatHasNotFinishedExec() throws IOException {
         assumeTrue(VdsoProbe.unsupportedReason().isEmpty(), "needs a kernel that lets the vDSO be changed");
-        Process child = new ProcessBuilder("sh", "-c", "echo; read -r line").start();
+        Process child = LocalSeize.traceable(new ProcessBuilder("sh", "-c", "echo; read -r line"))
+                .start();
         try {
             assertThat(child.getInputStream().read()).isEqualTo('\n');
             TargetProcess real = new LocalProcess(child.pid());
