@@ -15,6 +15,7 @@ import io.schism.ratis.Ratis;
 import io.schism.ratis.bank.AsyncBank;
 import io.schism.ratis.bank.Bank;
 import io.schism.ratis.bank.Bank.Bug;
+import io.schism.ratis.bank.VirtualThreadBank;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -54,6 +55,27 @@ class ApplicationLockStepIT {
                 .filteredOn(line -> line.startsWith("write"))
                 .hasSizeBetween(1, 6);
         assertThat(explorer(withBrokenGenerator()).replay(schedule)).exists();
+    }
+
+    @Test
+    void findsAndReplaysARaceBetweenVirtualThreads() throws IOException {
+        Application<Bank> racy = VirtualThreadBank.application(true);
+
+        assertThatThrownBy(explorer(racy).timeLimit(Duration.ofMinutes(5)).shrinkLimit(Duration.ZERO)::explore)
+                .hasMessageContainingAll("INVALID  explore on bank", "diverged");
+        Path schedule = directory.resolve("latest/reproducer.schedule").toRealPath();
+
+        assertThatThrownBy(() -> explorer(racy).replay(schedule)).hasMessageContainingAll("INVALID", "diverged");
+        assertThat(explorer(VirtualThreadBank.application(false)).replay(schedule))
+                .exists();
+    }
+
+    @Test
+    void correctUseOfVirtualThreadsPasses() {
+        assertThat(explorer(VirtualThreadBank.application(false))
+                        .timeLimit(Duration.ofSeconds(15))
+                        .explore())
+                .exists();
     }
 
     @Test

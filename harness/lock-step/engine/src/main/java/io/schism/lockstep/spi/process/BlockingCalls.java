@@ -4,6 +4,7 @@ import static io.schism.lockstep.spi.process.VirtualProcess.NEVER;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.util.Objects;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;
@@ -91,7 +92,7 @@ public final class BlockingCalls {
         if (queue instanceof SynchronousQueue) {
             throw UncontrolledCalls.reject("waits for a SynchronousQueue");
         }
-        Strand.require().await(() -> !queue.isEmpty(), unit.toNanos(time));
+        awaitElement(queue, time, unit);
         return queue.poll();
     }
 
@@ -103,7 +104,59 @@ public final class BlockingCalls {
     @Replaces
     public static <T> boolean offer(BlockingQueue<T> queue, T element, long time, TimeUnit unit)
             throws InterruptedException {
-        return Strand.require().await(() -> queue.remainingCapacity() > 0, unit.toNanos(time)) && queue.offer(element);
+        return awaitSpace(queue, time, unit) && queue.offer(element);
+    }
+
+    @Replaces
+    public static <T> T takeFirst(BlockingDeque<T> deque) throws InterruptedException {
+        return Objects.requireNonNull(pollFirst(deque, NEVER, NANOSECONDS));
+    }
+
+    @Replaces
+    public static <T> @Nullable T pollFirst(BlockingDeque<T> deque, long time, TimeUnit unit)
+            throws InterruptedException {
+        return awaitElement(deque, time, unit) ? deque.pollFirst() : null;
+    }
+
+    @Replaces
+    public static <T> void putFirst(BlockingDeque<T> deque, T element) throws InterruptedException {
+        var _ = offerFirst(deque, element, NEVER, NANOSECONDS);
+    }
+
+    @Replaces
+    public static <T> boolean offerFirst(BlockingDeque<T> deque, T element, long time, TimeUnit unit)
+            throws InterruptedException {
+        return awaitSpace(deque, time, unit) && deque.offerFirst(element);
+    }
+
+    @Replaces
+    public static <T> T takeLast(BlockingDeque<T> deque) throws InterruptedException {
+        return Objects.requireNonNull(pollLast(deque, NEVER, NANOSECONDS));
+    }
+
+    @Replaces
+    public static <T> @Nullable T pollLast(BlockingDeque<T> deque, long time, TimeUnit unit)
+            throws InterruptedException {
+        return awaitElement(deque, time, unit) ? deque.pollLast() : null;
+    }
+
+    @Replaces
+    public static <T> void putLast(BlockingDeque<T> deque, T element) throws InterruptedException {
+        var _ = offerLast(deque, element, NEVER, NANOSECONDS);
+    }
+
+    @Replaces
+    public static <T> boolean offerLast(BlockingDeque<T> deque, T element, long time, TimeUnit unit)
+            throws InterruptedException {
+        return awaitSpace(deque, time, unit) && deque.offerLast(element);
+    }
+
+    private static boolean awaitElement(BlockingQueue<?> queue, long time, TimeUnit unit) throws InterruptedException {
+        return Strand.require().await(() -> !queue.isEmpty(), unit.toNanos(time));
+    }
+
+    private static boolean awaitSpace(BlockingQueue<?> queue, long time, TimeUnit unit) throws InterruptedException {
+        return Strand.require().await(() -> queue.remainingCapacity() > 0, unit.toNanos(time));
     }
 
     @Replaces
@@ -124,6 +177,18 @@ public final class BlockingCalls {
     @Replaces
     public static void acquire(Semaphore semaphore, int permits) throws InterruptedException {
         var _ = tryAcquire(semaphore, permits, NEVER, NANOSECONDS);
+    }
+
+    @Replaces
+    public static void acquireUninterruptibly(Semaphore semaphore) {
+        acquireUninterruptibly(semaphore, 1);
+    }
+
+    @Replaces
+    public static void acquireUninterruptibly(Semaphore semaphore, int permits) {
+        while (!semaphore.tryAcquire(permits)) {
+            Strand.require().awaitUninterruptibly(() -> semaphore.availablePermits() >= permits);
+        }
     }
 
     @Replaces

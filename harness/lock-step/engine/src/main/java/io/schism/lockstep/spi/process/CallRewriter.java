@@ -28,13 +28,16 @@ import shaded.schism.org.objectweb.asm.Type;
 /**
  * Rewrites a class so that it runs in a {@link VirtualProcess}. It redirects the calls that a method {@link Replaces}
  * or that the node {@linkplain EmbeddedNode.Intercepts intercepts}, the monitors, the thread pools and the standard
- * output, counts the iterations of loops, guards catch blocks, and marks the sites of {@link Preemption}. No branch
- * changes, so the stack map frames stay valid. Thread-safe.
+ * output, stops at {@link RefusedMethods}, counts the iterations of loops, guards catch blocks, and marks the sites of
+ * {@link Preemption}. No branch changes, so the stack map frames stay valid. Thread-safe.
  */
 final class CallRewriter {
     private static final String THREAD = "java/lang/Thread";
     private static final String THREAD_CALLS = Type.getInternalName(ThreadCalls.class);
     private static final String SYSTEM_CALLS = Type.getInternalName(SystemCalls.class);
+    private static final String CLOCK_CALLS = Type.getInternalName(ClockCalls.class);
+    private static final String UNCONTROLLED_CALLS = Type.getInternalName(UncontrolledCalls.class);
+    private static final String CLOCK = "Ljava/time/Clock;";
     private static final String EXECUTOR = "Ljava/util/concurrent/Executor;";
 
     /** The classes that are instantiated and extended in place of the JDK's. */
@@ -55,8 +58,18 @@ final class CallRewriter {
     private static final Set<String> STAGES =
             Set.of("java/util/concurrent/CompletableFuture", "java/util/concurrent/CompletionStage");
 
-    /** The types whose instances would outlive their process; see {@link SystemCalls#created}. */
-    private static final Set<String> RESOURCES = Set.of("java/util/Timer", "java/lang/ThreadGroup");
+    private static final String CALENDAR = "java/util/GregorianCalendar";
+
+    /** The classes with a method {@code created} that receives each new instance of a type. */
+    private static final Map<String, String> OBSERVERS =
+            Map.of("java/util/Timer", Type.getInternalName(ExecutorCalls.class), CALENDAR, CLOCK_CALLS);
+
+    /** The methods that supply a long to the constructors that would otherwise derive it from the real time. */
+    private static final Map<String, Handle> DEFAULT_ARGUMENTS = Map.of(
+            "java/util/Random",
+            new Handle(Opcodes.H_INVOKESTATIC, SYSTEM_CALLS, "seed", "()J", false),
+            "java/util/Date",
+            new Handle(Opcodes.H_INVOKESTATIC, CLOCK_CALLS, "currentTimeMillis", "()J", false));
 
     private final String nodeClass;
     private final InstrumentedClasses instrumented;
@@ -81,7 +94,8 @@ final class CallRewriter {
                 BlockingCalls.class,
                 ExecutorCalls.class,
                 ForkJoinCalls.class,
-                UncontrolledCalls.class,
+                SynchronizerCalls.class,
+                ClockCalls.class,
                 SystemCalls.class,
                 FileCalls.class,
                 LockCalls.class,
@@ -108,7 +122,7 @@ final class CallRewriter {
         replacements
                 .computeIfAbsent(
                         signature(method.getName(), Type.getMethodDescriptor(Type.VOID_TYPE, parameters)),
-                        first -> new ArrayList<>())
+                        _ -> new ArrayList<>())
                 .add(new Replacement(
                         isStatic ? Type.getInternalName(staticOwner) : all[0].getInternalName(),
                         isStatic,
@@ -195,8 +209,52 @@ final class CallRewriter {
                 .findFirst();
     }
 
-    private static String substitute(String type) {
+    /** Returns the class that is instantiated and extended in place of one, which may be the same. */
+    static String substitute(String type) {
         return SUBSTITUTES.getOrDefault(type, type);
+    }
+
+    /** Returns whether a call of a method or constructor is redirected or refused. */
+    boolean handles(boolean isStatic, String owner, String name, String descriptor) {
+        return find(isStatic, owner, name, descriptor).isPresent() || addsCode(owner, name, descriptor);
+    }
+
+    /** Returns whether a call needs more than another target. */
+    private boolean addsCode(String owner, String name, String descriptor) {
+        return refusal(owner, name, descriptor).isPresent()
+                || usesCommonPool(owner, name, descriptor)
+                || usesSystemClock(owner, name, descriptor)
+                || (name.equals("<init>") && (lacksArgument(owner, descriptor) || isObserved(owner, descriptor)));
+    }
+
+    private Optional<String> refusal(String owner, String name, String descriptor) {
+        // Constructors are not inherited.
+        return RefusedMethods.find(
+                name,
+                descriptor,
+                type -> name.equals("<init>")
+                        ? owner.equals(type)
+                        : supertypes(owner).contains(type));
+    }
+
+    private static boolean usesCommonPool(String owner, String name, String descriptor) {
+        return STAGES.contains(owner) && name.endsWith("Async") && !descriptor.contains(EXECUTOR + ")");
+    }
+
+    /** Each such method, like {@code LocalDate.now()}, has an overload that takes a clock. */
+    private static boolean usesSystemClock(String owner, String name, String descriptor) {
+        return owner.startsWith("java/time/")
+                && (name.equals("now") || name.equals("dateNow"))
+                && !descriptor.contains(CLOCK);
+    }
+
+    private static boolean lacksArgument(String owner, String constructor) {
+        return constructor.equals("()V") && DEFAULT_ARGUMENTS.containsKey(owner);
+    }
+
+    /** A calendar that is created from a year, a month and a day does not read the time. */
+    private static boolean isObserved(String owner, String constructor) {
+        return OBSERVERS.containsKey(owner) && !(owner.equals(CALENDAR) && constructor.startsWith("(I"));
     }
 
     private final class ClassRewrite extends ClassVisitor {
@@ -204,6 +262,7 @@ final class CallRewriter {
         private @Nullable SiteMarker sites;
         private boolean counted;
         private int version;
+        private ReferenceBridges bridges = new ReferenceBridges("", false);
 
         ClassRewrite(ClassVisitor next) {
             super(Opcodes.ASM9, next);
@@ -213,6 +272,7 @@ final class CallRewriter {
         public void visit(
                 int version, int access, String name, String signature, @Nullable String parent, String[] interfaces) {
             className = name;
+            bridges = new ReferenceBridges(name, (access & Opcodes.ACC_INTERFACE) != 0);
             sites = siteMarker(name);
             counted = instrumented.isCounted(name);
             this.version = version & 0xFFFF;
@@ -230,7 +290,10 @@ final class CallRewriter {
                             descriptor,
                             signature,
                             exceptions),
-                    className);
+                    className,
+                    name,
+                    (access & Opcodes.ACC_BRIDGE) != 0,
+                    bridges);
             next = name.equals("<clinit>") ? new ProbeRuntime.InitializerBounds(next) : next;
             next = new CatchBlocks(next, version);
             if (sites != null) {
@@ -239,6 +302,12 @@ final class CallRewriter {
                 next = new CallCounter(next);
             }
             return locks ? new SynchronizedBody(next, className, (access & Opcodes.ACC_STATIC) != 0, version) : next;
+        }
+
+        @Override
+        public void visitEnd() {
+            bridges.write(cv, (name, code) -> new Calls(code, className, name, false, bridges));
+            super.visitEnd();
         }
     }
 
@@ -356,15 +425,24 @@ final class CallRewriter {
 
     private final class Calls extends MethodVisitor {
         private final String className;
+        private final String methodName;
 
-        /** The resources that are allocated but not initialized. Any other initialization is that of a subclass. */
-        private int newResources;
+        /** Whether the compiler has generated the method, to call an override that has more specific types. */
+        private final boolean forwards;
+
+        private final ReferenceBridges bridges;
+
+        /** The observed objects that are allocated but not initialized. Any other initialization is that of a subclass. */
+        private int newObserved;
 
         private final Set<Label> passed = new HashSet<>();
 
-        Calls(MethodVisitor next, String className) {
+        Calls(MethodVisitor next, String className, String methodName, boolean forwards, ReferenceBridges bridges) {
             super(Opcodes.ASM9, next);
             this.className = className;
+            this.methodName = methodName;
+            this.forwards = forwards;
+            this.bridges = bridges;
         }
 
         private void call(String owner, String name, String descriptor) {
@@ -408,29 +486,42 @@ final class CallRewriter {
 
         @Override
         public void visitTypeInsn(int opcode, String type) {
-            newResources += opcode == Opcodes.NEW && RESOURCES.contains(type) ? 1 : 0;
+            newObserved += opcode == Opcodes.NEW && OBSERVERS.containsKey(type) ? 1 : 0;
             super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? substitute(type) : type);
         }
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            refusal(owner, name, descriptor).ifPresent(method -> {
+                mv.visitLdcInsn(method);
+                call(UNCONTROLLED_CALLS, "refuse", "(Ljava/lang/String;)V");
+            });
             if (name.equals("<init>")) {
                 initialize(owner, descriptor);
                 return;
             }
             if (opcode == Opcodes.INVOKESTATIC && owner.startsWith("org/rocksdb/") && name.startsWith("open")) {
-                call(Type.getInternalName(UncontrolledCalls.class), "beforeNativeDatabase", "()V");
+                call(UNCONTROLLED_CALLS, "beforeNativeDatabase", "()V");
             }
             // An interceptor may call the method that it replaces, and so may an override unless it is a thread's.
+            // A replacement calls the forwarding method, which therefore must not call the replacement.
             Optional<Replacement> replacement = find(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor)
                     .filter(found -> !(found.takesNode() && className.equals(nodeClass)))
+                    .filter(_ -> !(forwards && name.equals(methodName) && opcode != Opcodes.INVOKESPECIAL))
                     .filter(found ->
                             opcode != Opcodes.INVOKESPECIAL || found.owner().equals(THREAD));
             if (replacement.isPresent()) {
                 replace(replacement.get(), Type.getReturnType(descriptor));
-            } else if (STAGES.contains(owner) && name.endsWith("Async") && !descriptor.contains(EXECUTOR + ")")) {
+            } else if (usesCommonPool(owner, name, descriptor)) {
                 call(Type.getInternalName(ExecutorCalls.class), "commonPool", "()" + EXECUTOR);
                 super.visitMethodInsn(opcode, owner, name, descriptor.replace(")", EXECUTOR + ")"), isInterface);
+            } else if (usesSystemClock(owner, name, descriptor)) {
+                int result = descriptor.indexOf(')');
+                call(
+                        CLOCK_CALLS,
+                        result == 1 ? "systemDefaultZone" : "system",
+                        descriptor.substring(0, result + 1) + CLOCK);
+                super.visitMethodInsn(opcode, owner, name, "(" + CLOCK + descriptor.substring(result), isInterface);
             } else {
                 super.visitMethodInsn(
                         opcode,
@@ -442,21 +533,20 @@ final class CallRewriter {
         }
 
         private void initialize(String owner, String descriptor) {
-            boolean unseeded = owner.equals("java/util/Random") && descriptor.equals("()V");
-            if (unseeded) {
-                call(SYSTEM_CALLS, "seed", "()J");
+            Handle argument = descriptor.equals("()V") ? DEFAULT_ARGUMENTS.get(owner) : null;
+            if (argument != null) {
+                call(argument.getOwner(), argument.getName(), argument.getDesc());
             }
-            String called = unseeded ? "(J)V" : PrinterCalls.openFirst(mv, owner, descriptor);
+            String called = argument != null ? "(J)V" : PrinterCalls.openFirst(mv, owner, descriptor);
             super.visitMethodInsn(Opcodes.INVOKESPECIAL, substitute(owner), "<init>", called, false);
-            if (newResources > 0 && RESOURCES.contains(owner)) {
-                newResources--;
-                created();
+            String observer = OBSERVERS.get(owner);
+            if (newObserved > 0 && observer != null) {
+                newObserved--;
+                if (isObserved(owner, descriptor)) {
+                    super.visitInsn(Opcodes.DUP);
+                    call(observer, "created", "(L" + owner + ";)V");
+                }
             }
-        }
-
-        private void created() {
-            super.visitInsn(Opcodes.DUP);
-            call(SYSTEM_CALLS, "created", "(Ljava/lang/Object;)V");
         }
 
         private void replace(Replacement replacement, Type expected) {
@@ -479,7 +569,9 @@ final class CallRewriter {
             if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
                     && arguments[1] instanceof Handle target
                     && target.getTag() != Opcodes.H_INVOKESPECIAL) {
-                if (target.getTag() == Opcodes.H_NEWINVOKESPECIAL) {
+                if (addsCode(target.getOwner(), target.getName(), target.getDesc())) {
+                    rewritten[1] = bridges.add(methodName, target, captured);
+                } else if (target.getTag() == Opcodes.H_NEWINVOKESPECIAL) {
                     rewritten[1] = new Handle(
                             target.getTag(), substitute(target.getOwner()), "<init>", target.getDesc(), false);
                 }

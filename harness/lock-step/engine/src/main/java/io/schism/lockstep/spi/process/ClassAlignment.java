@@ -199,7 +199,7 @@ final class ClassAlignment {
         private void add(List<Instruction> own, List<Instruction> other, NavigableMap<Integer, Integer> matches) {
             NavigableMap<Integer, List<String>> sites = new TreeMap<>();
             matches.forEach((i, j) -> {
-                partners.computeIfAbsent(own.get(i), first -> new HashSet<>()).add(other.get(j));
+                partners.computeIfAbsent(own.get(i), _ -> new HashSet<>()).add(other.get(j));
                 if (!other.get(j).sites.isEmpty()) {
                     sites.put(i, other.get(j).sites);
                 }
@@ -210,7 +210,7 @@ final class ClassAlignment {
                         .or(() -> Optional.ofNullable(sites.lastEntry()))
                         .ifPresent(site -> nearestSites.putIfAbsent(instruction, site.getValue()));
                 if (instruction.kind == Kind.CALL) {
-                    calls.computeIfAbsent(instruction.position(), first -> new LinkedHashSet<>())
+                    calls.computeIfAbsent(instruction.position(), _ -> new LinkedHashSet<>())
                             .add(instruction);
                     if (!matches.containsKey(i) && !replacesCall(i, other, matches)) {
                         inserted.add(instruction);

@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -56,8 +57,27 @@ public final class ForkJoinCalls {
 
     @Replaces
     public static <T> T join(ForkJoinTask<T> task) {
-        Strand.require().awaitUninterruptibly(task::isDone);
+        quietlyJoin(task);
         return task.join();
+    }
+
+    @Replaces
+    public static void quietlyJoin(ForkJoinTask<?> task) {
+        Strand.require().awaitUninterruptibly(task::isDone);
+    }
+
+    @Replaces
+    public static boolean quietlyJoin(ForkJoinTask<?> task, long time, TimeUnit unit) throws InterruptedException {
+        return task.isDone() || Strand.require().await(task::isDone, unit.toNanos(time));
+    }
+
+    @Replaces
+    public static boolean quietlyJoinUninterruptibly(ForkJoinTask<?> task, long time, TimeUnit unit) {
+        if (!task.isDone()) {
+            Strand strand = Strand.require();
+            strand.block(task::isDone, strand.process.after(unit.toNanos(time)));
+        }
+        return task.isDone();
     }
 
     @Replaces(ForkJoinTask.class)

@@ -55,7 +55,7 @@ public final class LineProbes {
 
     /** Creates the probes of one build, given the id of each line. */
     public LineProbes(Map<Position, Integer> ids) {
-        ids.forEach((position, id) -> byClass.computeIfAbsent(position.className(), first -> new HashMap<>())
+        ids.forEach((position, id) -> byClass.computeIfAbsent(position.className(), _ -> new HashMap<>())
                 .put(position, id));
     }
 
@@ -86,7 +86,7 @@ public final class LineProbes {
             return classFile;
         }
         return instrumented
-                .computeIfAbsent(className, first -> addProbes(classFile, ids))
+                .computeIfAbsent(className, _ -> addProbes(classFile, ids))
                 .map(probed -> probed.classFile)
                 .orElse(classFile);
     }

@@ -75,7 +75,7 @@ public final class LockWaits {
 
     private static boolean closesCycle(List<Strand> path) {
         for (Strand holder : holders(path.getLast())) {
-            if (holder.equals(path.get(0))) {
+            if (holder.equals(path.getFirst())) {
                 return true;
             } else if (!path.contains(holder)) {
                 path.add(holder);

@@ -64,7 +64,7 @@ public final class ProbeRuntime {
     }
 
     private synchronized boolean[] register(String className, int count) {
-        return arrays.computeIfAbsent(className, first -> {
+        return arrays.computeIfAbsent(className, _ -> {
             boolean[] array = new boolean[count];
             probes.linesByProbe(className)
                     .forEach((index, lines) -> watched.add(new WatchedProbe(array, index, lines)));

@@ -65,6 +65,11 @@ final class Strand {
     private int iterations;
     private int unwindings;
 
+    /** A wait that an interrupt ends. */
+    interface Wait {
+        void run() throws InterruptedException;
+    }
+
     /** Ends a strand whose episode is over. */
     private static final class Unwinding extends Error {
         private static final long serialVersionUID = 1;
@@ -217,6 +222,16 @@ final class Strand {
     void awaitUninterruptibly(BooleanSupplier until) {
         if (!until.getAsBoolean()) {
             block(until, VirtualProcess.NEVER);
+        }
+    }
+
+    /** Repeats a wait until no interrupt ends it, and leaves the strand interrupted if one did. */
+    static void uninterruptibly(Wait wait) {
+        try {
+            wait.run();
+        } catch (InterruptedException _) {
+            uninterruptibly(wait);
+            require().interrupted = true;
         }
     }
 

@@ -4,15 +4,9 @@ import java.io.File;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.Timer;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import javax.management.MBeanServer;
 import javax.management.ObjectInstance;
@@ -20,8 +14,7 @@ import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock, random numbers, properties and output of a {@link VirtualProcess}. Public only because rewritten
- * classes call it.
+ * The random numbers, properties and output of a {@link VirtualProcess}. Public only because rewritten classes call it.
  */
 public final class SystemCalls {
     private SystemCalls() {}
@@ -33,32 +26,6 @@ public final class SystemCalls {
     /** Returns the last argument of an interceptor. */
     public static @Nullable Object node() {
         return process().node();
-    }
-
-    @Replaces(System.class)
-    public static long nanoTime() {
-        Strand strand = Strand.current();
-        return strand == null ? System.nanoTime() : strand.readClock();
-    }
-
-    @Replaces(System.class)
-    public static long currentTimeMillis() {
-        return Strand.current() == null ? System.currentTimeMillis() : TimeUnit.NANOSECONDS.toMillis(nanoTime());
-    }
-
-    @Replaces(Instant.class)
-    public static Instant now() {
-        return Instant.ofEpochMilli(currentTimeMillis());
-    }
-
-    @Replaces(Clock.class)
-    public static Clock systemUTC() {
-        return new NodeClock(ZoneOffset.UTC);
-    }
-
-    @Replaces(Clock.class)
-    public static Clock systemDefaultZone() {
-        return systemUTC();
     }
 
     /** Returns the argument for a constructor of {@link Random} that had none. */
@@ -170,51 +137,9 @@ public final class SystemCalls {
     @Replaces
     public static void unregisterMBean(MBeanServer server, ObjectName name) {}
 
-    /** Receives each timer and each thread group. */
-    public static void created(Object resource) {
-        if (Strand.current() == null) {
-            return;
-        }
-        if (resource instanceof Timer timer) {
-            // Its tasks run on strands. Its real thread would only keep the class loader alive.
-            timer.cancel();
-        } else if (resource instanceof ThreadGroup group) {
-            process().loader.own(() -> destroy(group));
-        }
-    }
-
-    /** Before Java 19, a thread group stays reachable from its parent until it is destroyed. */
-    @SuppressWarnings("removal")
-    private static void destroy(ThreadGroup group) {
-        group.destroy();
-    }
-
     /** Deletes the file with the class loader, because each loader extracts its own copy of a native library. */
     @Replaces
     public static void deleteOnExit(File file) {
         process().loader.own(() -> Files.deleteIfExists(file.toPath()));
-    }
-
-    private static final class NodeClock extends Clock {
-        private final ZoneId zone;
-
-        NodeClock(ZoneId zone) {
-            this.zone = zone;
-        }
-
-        @Override
-        public ZoneId getZone() {
-            return zone;
-        }
-
-        @Override
-        public Clock withZone(ZoneId other) {
-            return new NodeClock(other);
-        }
-
-        @Override
-        public Instant instant() {
-            return now();
-        }
     }
 }

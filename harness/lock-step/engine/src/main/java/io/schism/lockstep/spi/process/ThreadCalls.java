@@ -2,12 +2,16 @@ package io.schism.lockstep.spi.process;
 
 import static io.schism.lockstep.spi.process.VirtualProcess.NEVER;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +24,47 @@ public final class ThreadCalls {
     }
 
     @Replaces
-    @SuppressWarnings("DoNotCall") // a carrier runs the thread's body
     public static void start(Thread thread) {
-        Strand.require().process.start(thread, thread::run);
+        Runnable body = thread.isVirtual() ? taskOf(thread).get() : thread;
+        if (body == null) {
+            throw UncontrolledCalls.reject("calls Thread.start on a virtual thread that reflection has created");
+        }
+        Strand.require().process.start(thread, body::run);
+    }
+
+    @Replaces
+    public static Thread start(Thread.Builder builder, Runnable task) {
+        Thread thread = unstarted(builder, task);
+        start(thread);
+        return thread;
+    }
+
+    @Replaces(Thread.class)
+    public static Thread startVirtualThread(Runnable task) {
+        return start(Thread.ofVirtual(), task);
+    }
+
+    @Replaces
+    public static Thread unstarted(Thread.Builder builder, Runnable task) {
+        return newThread(builder::unstarted, task);
+    }
+
+    /**
+     * Notes the task of a virtual thread, whose {@code run} does nothing. If one factory wraps the task and passes it to
+     * another, the inner one returns first, and has the whole task.
+     */
+    @Replaces
+    public static Thread newThread(ThreadFactory factory, Runnable task) {
+        Thread thread = factory.newThread(task);
+        if (thread != null && thread.isVirtual()) {
+            taskOf(thread).compareAndSet(null, task);
+        }
+        return thread;
+    }
+
+    @SuppressWarnings("unchecked") // nothing else is attached to a thread
+    private static AtomicReference<@Nullable Runnable> taskOf(Thread thread) {
+        return Strand.require().process.attachment(thread, AtomicReference.class, AtomicReference::new);
     }
 
     @Replaces(Thread.class)
@@ -61,8 +103,34 @@ public final class ThreadCalls {
 
     @Replaces
     public static void join(Thread thread, long millis) throws InterruptedException {
+        awaitEnd(thread, timeoutOrNever(millis));
+    }
+
+    @Replaces
+    public static void join(Thread thread, long millis, int nanos) throws InterruptedException {
+        join(thread, roundUp(millis, nanos));
+    }
+
+    @Replaces
+    public static boolean join(Thread thread, Duration timeout) throws InterruptedException {
+        timedJoin(NANOSECONDS, thread, NANOSECONDS.convert(timeout));
+        return !isAlive(thread);
+    }
+
+    @Replaces
+    public static void timedJoin(TimeUnit unit, Thread thread, long time) throws InterruptedException {
+        if (time > 0 && isAlive(thread)) {
+            awaitEnd(thread, unit.toNanos(time));
+        }
+    }
+
+    private static void awaitEnd(Thread thread, long timeoutNanos) throws InterruptedException {
         Strand strand = Strand.require();
-        strand.await(() -> !strand.process.threads.containsKey(thread), timeoutOrNever(millis));
+        strand.await(() -> !strand.process.threads.containsKey(thread), timeoutNanos);
+    }
+
+    private static long roundUp(long millis, int nanos) {
+        return nanos > 0 && millis < Long.MAX_VALUE ? millis + 1 : millis;
     }
 
     private static long timeoutOrNever(long millis) {
@@ -95,6 +163,13 @@ public final class ThreadCalls {
     @Replaces(Thread.class)
     public static void sleep(long millis, int nanos) throws InterruptedException {
         Strand.require().await(() -> false, MILLISECONDS.toNanos(millis) + nanos);
+    }
+
+    @Replaces(Thread.class)
+    public static void sleep(Duration duration) throws InterruptedException {
+        if (!duration.isNegative()) {
+            Strand.require().await(() -> false, NANOSECONDS.convert(duration));
+        }
     }
 
     /** Unlike {@code Thread.sleep}, this ignores an interrupt unless the time is positive. */
@@ -138,6 +213,16 @@ public final class ThreadCalls {
         Strand strand = Strand.require();
         strand.block(() -> strand.permit || strand.interrupted, strand.process.after(nanos));
         strand.permit = false;
+    }
+
+    @Replaces(LockSupport.class)
+    public static void parkUntil(Object blocker, long epochMillis) {
+        parkUntil(epochMillis);
+    }
+
+    @Replaces(LockSupport.class)
+    public static void parkUntil(long epochMillis) {
+        parkNanos(MILLISECONDS.toNanos(ClockCalls.millisUntil(epochMillis)));
     }
 
     @Replaces(LockSupport.class)
@@ -219,12 +304,12 @@ public final class ThreadCalls {
 
     @Replaces
     public static void wait(Object monitor, long millis) throws InterruptedException {
-        timedWait(TimeUnit.NANOSECONDS, monitor, timeoutOrNever(millis));
+        timedWait(NANOSECONDS, monitor, timeoutOrNever(millis));
     }
 
     @Replaces
     public static void wait(Object monitor, long millis, int nanos) throws InterruptedException {
-        wait(monitor, millis + (nanos > 0 ? 1 : 0));
+        wait(monitor, roundUp(millis, nanos));
     }
 
     @Replaces

@@ -1,9 +1,6 @@
 package io.schism.lockstep.spi.process;
 
 import io.schism.api.application.Application;
-import java.nio.channels.AsynchronousFileChannel;
-import java.nio.file.OpenOption;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -18,10 +15,10 @@ public final class UncontrolledCalls {
 
     private UncontrolledCalls() {}
 
-    @Replaces(AsynchronousFileChannel.class)
+    /** Precedes the call of one of the {@link RefusedMethods}. */
     @SuppressWarnings("DoNotCallSuggester") // only rewritten classes call it
-    public static AsynchronousFileChannel open(Path file, OpenOption... options) {
-        throw reject("uses an AsynchronousFileChannel");
+    public static void refuse(String method) {
+        throw reject("calls " + method);
     }
 
     /**

@@ -65,15 +65,15 @@ final class VirtualCondition implements Condition {
     @Override
     @SuppressWarnings("WaitNotInLoop") // the caller has the loop
     public long awaitNanos(long nanos) throws InterruptedException {
-        long start = SystemCalls.nanoTime();
+        long start = ClockCalls.nanoTime();
         var _ = await(nanos, TimeUnit.NANOSECONDS);
-        return nanos - (SystemCalls.nanoTime() - start);
+        return nanos - (ClockCalls.nanoTime() - start);
     }
 
     @Override
     @SuppressWarnings("WaitNotInLoop") // the caller has the loop
     public boolean awaitUntil(Date deadline) throws InterruptedException {
-        return await(deadline.toInstant().toEpochMilli() - SystemCalls.currentTimeMillis(), TimeUnit.MILLISECONDS);
+        return await(deadline.toInstant().toEpochMilli() - ClockCalls.currentTimeMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

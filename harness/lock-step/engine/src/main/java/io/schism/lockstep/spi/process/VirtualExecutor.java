@@ -4,10 +4,11 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Delayed;
@@ -20,6 +21,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the place of every thread pool in a {@link VirtualProcess}, and so has the constructors of both of its
@@ -30,13 +32,25 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
     private static final ThreadFactory UNNAMED = task -> new Thread(task, "pool");
 
     private final int maxWorkers;
+    private boolean threadPerTask;
 
     /** The state of this executor in one process. */
     private static final class Workers {
         final Queue<Runnable> tasks = new ArrayDeque<>();
         final List<Thread> active = new ArrayList<>();
         final Deque<Thread> idle = new ArrayDeque<>();
+
+        /** The tasks that run once, and whose delay has not passed. */
+        final Set<Timed<?>> delayed = new HashSet<>();
+
         boolean shutDown;
+
+        /** Whether {@link #close} waits for the delayed tasks, which a mere shutdown drops. */
+        boolean closing;
+
+        boolean terminated() {
+            return shutDown && active.isEmpty() && (!closing || delayed.stream().allMatch(Future::isDone));
+        }
     }
 
     public VirtualExecutor(int size) {
@@ -87,6 +101,13 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
         this(core, max, keepAlive, unit, queue, factory);
     }
 
+    /** Returns an executor that starts a new thread for each task. */
+    static VirtualExecutor threadPerTask(ThreadFactory factory) {
+        VirtualExecutor executor = new VirtualExecutor(Integer.MAX_VALUE, factory);
+        executor.threadPerTask = true;
+        return executor;
+    }
+
     /** Runs a task on a thread of its own after a delay in nanoseconds. */
     static void later(long delay, Runnable task) {
         VirtualProcess process = Strand.require().process;
@@ -103,22 +124,50 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
 
     @Override
     public void execute(Runnable task) {
-        VirtualProcess process = accepting();
-        Workers workers = workers(process);
+        enqueue(workers(accepting()), task);
+    }
+
+    private void enqueue(Workers workers, Runnable task) {
+        if (threadPerTask) {
+            start(workers, newThread(() -> runAlone(task)));
+            return;
+        }
         workers.tasks.add(task);
         if (workers.active.size() < maxWorkers) {
-            Thread worker = workers.idle.isEmpty() ? getThreadFactory().newThread(this::work) : workers.idle.pop();
-            workers.active.add(worker);
-            ThreadCalls.start(worker);
+            start(workers, workers.idle.isEmpty() ? newThread(this::work) : workers.idle.pop());
         }
     }
 
+    private Thread newThread(Runnable body) {
+        Thread thread = ThreadCalls.newThread(getThreadFactory(), body);
+        if (thread == null) {
+            throw new RejectedExecutionException("the factory has created no thread");
+        }
+        return thread;
+    }
+
+    private static void start(Workers workers, Thread worker) {
+        workers.active.add(worker);
+        ThreadCalls.start(worker);
+    }
+
+    private void runAlone(Runnable task) {
+        try {
+            task.run();
+        } finally {
+            workers().active.remove(Strand.require().identity);
+        }
+    }
+
+    /** Starts nothing, because workers exist only while there are tasks. */
     @Override
-    public <T> List<Future<T>> invokeAll(Collection<? extends Callable<T>> tasks) {
-        List<Future<T>> results = new ArrayList<>();
-        tasks.forEach(task -> results.add(submit(task)));
-        Strand.require().awaitUninterruptibly(() -> results.stream().allMatch(Future::isDone));
-        return results;
+    public boolean prestartCoreThread() {
+        return false;
+    }
+
+    @Override
+    public int prestartAllCoreThreads() {
+        return 0;
     }
 
     private VirtualProcess accepting() {
@@ -166,7 +215,7 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
 
     @Override
     public void shutdown() {
-        // The JDK shuts down some executors when they are collected.
+        // A library's finalizer may call this.
         if (Strand.current() != null) {
             workers().shutDown = true;
         }
@@ -175,10 +224,29 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
     @Override
     public List<Runnable> shutdownNow() {
         shutdown();
+        workers().closing = false;
         List<Runnable> dropped = new ArrayList<>(workers().tasks);
         workers().tasks.clear();
         workers().active.forEach(ThreadCalls::interrupt);
         return dropped;
+    }
+
+    /** Does what the inherited method does, except that an interrupt is restored on the strand, and not its carrier. */
+    @Override
+    public void close() {
+        Workers workers = workers();
+        workers.closing |= !workers.shutDown && getExecuteExistingDelayedTasksAfterShutdownPolicy();
+        shutdown();
+        Strand.uninterruptibly(() -> {
+            try {
+                if (!workers.terminated()) {
+                    Strand.require().await(workers::terminated, VirtualProcess.NEVER);
+                }
+            } catch (InterruptedException e) {
+                shutdownNow();
+                throw e;
+            }
+        });
     }
 
     @Override
@@ -188,13 +256,12 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
 
     @Override
     public boolean isTerminated() {
-        return isShutdown() && workers().active.isEmpty();
+        return isShutdown() && workers().terminated();
     }
 
     @Override
     public boolean awaitTermination(long time, TimeUnit unit) throws InterruptedException {
-        Workers workers = workers();
-        return Strand.require().await(() -> workers.shutDown && workers.active.isEmpty(), unit.toNanos(time));
+        return Strand.require().await(workers()::terminated, unit.toNanos(time));
     }
 
     /** A task that runs after a delay, and again after each period unless that is 0. */
@@ -202,6 +269,7 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
         private final VirtualProcess process = accepting();
         private final long period;
         private long time;
+        private @Nullable Strand runner;
 
         Timed(Callable<V> task, long period) {
             super(task);
@@ -213,8 +281,13 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
             if (delay <= 0) {
                 execute(this);
             } else {
+                if (period == 0) {
+                    workers(process).delayed.add(this);
+                }
                 process.setAlarm(time, () -> {
-                    if (!isDone()) {
+                    if (isDone()) {
+                        workers(process).delayed.remove(this);
+                    } else {
                         process.spawn("timer", this::submit);
                     }
                 });
@@ -223,24 +296,37 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
         }
 
         private void submit() {
+            Workers workers = workers(process);
+            boolean once = workers.delayed.remove(this);
             if (!isShutdown()) {
                 execute(this);
+            } else if (once && workers.closing) {
+                enqueue(workers, this);
             }
         }
 
         @Override
         public void run() {
-            if (period == 0) {
-                super.run();
-            } else if (runAndReset()) {
-                var _ = after(period);
+            runner = Strand.current();
+            try {
+                if (period == 0) {
+                    super.run();
+                } else if (runAndReset()) {
+                    var _ = after(period);
+                }
+            } finally {
+                runner = null;
             }
         }
 
-        /** Never interrupts, because that would reach the carrier. */
+        /** Interrupts the strand itself, because the inherited method would reach the carrier. */
         @Override
         public boolean cancel(boolean interrupt) {
-            return super.cancel(false);
+            boolean canceled = super.cancel(false);
+            if (canceled && interrupt && runner != null) {
+                runner.interrupted = true;
+            }
+            return canceled;
         }
 
         @Override

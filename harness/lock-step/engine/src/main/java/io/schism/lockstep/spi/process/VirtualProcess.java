@@ -79,6 +79,9 @@ public final class VirtualProcess implements ControlledProcess {
     /** Counts the calls of {@link #awaitIdle}. */
     long inputs;
 
+    /** Counts the releases of queued synchronizers, after which their waiters try again. */
+    long releases;
+
     long now;
 
     /** Whether the running strand must stop in its next loop, so that it cannot disturb later episodes. */
@@ -250,7 +253,7 @@ public final class VirtualProcess implements ControlledProcess {
 
     /** Returns this process's state for an object that a static field may share with other processes. */
     <T> T attachment(Object owner, Class<T> type, Supplier<T> initial) {
-        return type.cast(attachments.computeIfAbsent(owner, first -> initial.get()));
+        return type.cast(attachments.computeIfAbsent(owner, _ -> initial.get()));
     }
 
     /** Returns the time after a delay in nanoseconds, without overflow. */
