@@ -4,6 +4,7 @@ import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Shell;
 import io.schism.base.spi.process.Subprocess;
 import io.schism.linux.spi.libc.Libc;
+import io.schism.linux.spi.proc.ProcessMemory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,8 +55,20 @@ public final class LocalSeize {
 
     /** Writes to the memory of a {@linkplain #traceable traceable} process, including read-only pages. */
     static void write(long pid, long address, byte[] bytes) throws IOException {
+        String seize;
+        try {
+            seize = path();
+        } catch (IOException noTracer) {
+            // A machine may forbid programs in memory, and still let any process write.
+            try (ProcessMemory memory = new ProcessMemory(pid)) {
+                memory.write(address, bytes);
+                return;
+            } catch (IOException e) {
+                throw new IOException(e.getMessage() + "; " + noTracer.getMessage(), e);
+            }
+        }
         // In a session of its own, because Ctrl-C must not cut the write short.
-        run(Shell.ofThisMachine().prepare(Seize.writeCommand(path(), pid, address, bytes), List.of()));
+        run(Shell.ofThisMachine().prepare(Seize.writeCommand(seize, pid, address, bytes), List.of()));
     }
 
     private static synchronized String path() throws IOException {
