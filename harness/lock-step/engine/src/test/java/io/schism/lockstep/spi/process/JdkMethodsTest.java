@@ -12,13 +12,17 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import shaded.schism.org.objectweb.asm.Type;
 
 /**
  * Fails for each of the {@link JdkMethods} that would escape lock-step. Give such a method a replacement, or add it to
  * the {@link RefusedMethods}. If it neither waits for another thread nor returns the time, exempt it here.
+ *
+ * <p>A plain build skips this, because the result depends on the JDK's internals, which differ by release and platform.
  */
+@Tag("ci")
 class JdkMethodsTest {
     /** Methods that the JDK calls in passing. These calls do not count, but a node's own call of one does. */
     private static final Pattern INCIDENTAL = anyOf(
