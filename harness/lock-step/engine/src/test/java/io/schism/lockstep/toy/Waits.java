@@ -18,14 +18,17 @@ import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.Semaphore;
@@ -34,6 +37,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.AbstractQueuedSynchronizer;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -195,6 +200,55 @@ public final class Waits {
             pool.submit(Waits::never);
         }
         check(Thread.interrupted());
+    }
+
+    public static void closeOfAWrapperIsInterrupted() {
+        afterWork(Thread.currentThread()::interrupt);
+        try (var pool = Executors.unconfigurableExecutorService(Executors.newSingleThreadExecutor())) {
+            pool.submit(Waits::never);
+        }
+        check(Thread.interrupted());
+    }
+
+    public static void cancelingInterruptsAnyTask() {
+        try (var pool = Executors.newVirtualThreadPerTaskExecutor()) {
+            var own = new FutureTask<>(Waits::never);
+            pool.execute(own);
+            Future<String> completing = new ExecutorCompletionService<String>(pool).submit(Waits::never);
+            work();
+            check(own.cancel(true) && completing.cancel(true));
+        }
+    }
+
+    public static void newThreadsHaveTheirOwnThreadLocals() throws Exception {
+        ThreadLocal<String> own = new ThreadLocal<>();
+        ThreadLocal<String> inherited = new InheritableThreadLocal<>();
+        inherited.set("parent");
+        Runnable task = () -> {
+            check(own.get() == null && "parent".equals(inherited.get()));
+            own.set("child");
+            inherited.set("child");
+        };
+        try (var pool = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 2; i++) {
+                Thread.startVirtualThread(task).join();
+                Thread.ofPlatform().start(task).join();
+                pool.submit(task).get();
+            }
+        }
+        work();
+    }
+
+    public static void bulkOperationsOfAMap() {
+        var map = new ConcurrentHashMap<Integer, Integer>();
+        for (int i = 0; i < 100; i++) {
+            map.put(i, 1);
+        }
+        Thread caller = Thread.currentThread();
+        BiConsumer<Long, Consumer<Integer>> forEachKey = map::forEachKey;
+        forEachKey.accept(1L, _ -> check(Thread.currentThread() == caller));
+        check(map.reduceValuesToLong(1, value -> Thread.currentThread() == caller ? value : 0, 0, Long::sum) == 100);
+        work();
     }
 
     public static void invokeAny() throws Exception {

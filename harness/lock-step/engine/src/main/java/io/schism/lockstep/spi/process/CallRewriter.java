@@ -223,6 +223,7 @@ final class CallRewriter {
     private boolean addsCode(String owner, String name, String descriptor) {
         return refusal(owner, name, descriptor).isPresent()
                 || usesCommonPool(owner, name, descriptor)
+                || takesParallelismThreshold(owner, name, descriptor)
                 || usesSystemClock(owner, name, descriptor)
                 || (name.equals("<init>") && (lacksArgument(owner, descriptor) || isObserved(owner, descriptor)));
     }
@@ -239,6 +240,13 @@ final class CallRewriter {
 
     private static boolean usesCommonPool(String owner, String name, String descriptor) {
         return STAGES.contains(owner) && name.endsWith("Async") && !descriptor.contains(EXECUTOR + ")");
+    }
+
+    /** A bulk operation of a concurrent map uses the common pool if the map is larger than its first argument. */
+    private boolean takesParallelismThreshold(String owner, String name, String descriptor) {
+        return descriptor.startsWith("(JLjava/util/function/")
+                && Stream.of("forEach", "search", "reduce").anyMatch(name::startsWith)
+                && supertypes(owner).contains("java/util/concurrent/ConcurrentHashMap");
     }
 
     /** Each such method, like {@code LocalDate.now()}, has an overload that takes a clock. */
@@ -306,7 +314,10 @@ final class CallRewriter {
 
         @Override
         public void visitEnd() {
-            bridges.write(cv, (name, code) -> new Calls(code, className, name, false, bridges));
+            bridges.write(
+                    cv,
+                    (name, code) -> new Calls(code, className, name, false, bridges),
+                    target -> takesParallelismThreshold(target.getOwner(), target.getName(), target.getDesc()));
             super.visitEnd();
         }
     }
@@ -515,6 +526,11 @@ final class CallRewriter {
             } else if (usesCommonPool(owner, name, descriptor)) {
                 call(Type.getInternalName(ExecutorCalls.class), "commonPool", "()" + EXECUTOR);
                 super.visitMethodInsn(opcode, owner, name, descriptor.replace(")", EXECUTOR + ")"), isInterface);
+            } else if (opcode == Opcodes.INVOKEVIRTUAL && takesParallelismThreshold(owner, name, descriptor)) {
+                Handle target = new Handle(Opcodes.H_INVOKEVIRTUAL, owner, name, descriptor, false);
+                Handle bridge = bridges.add(methodName, target, new Type[0]);
+                super.visitMethodInsn(
+                        Opcodes.INVOKESTATIC, className, bridge.getName(), bridge.getDesc(), bridge.isInterface());
             } else if (usesSystemClock(owner, name, descriptor)) {
                 int result = descriptor.indexOf(')');
                 call(

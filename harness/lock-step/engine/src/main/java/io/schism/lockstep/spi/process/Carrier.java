@@ -7,16 +7,19 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A pooled thread that runs one {@link Strand} at a time, from its beginning to its end. */
+/** A real thread that runs one {@link Strand} at a time, from its beginning to its end. */
 final class Carrier extends Thread {
     /** Published by {@link #hasTurn}. */
     @Nullable Strand strand;
 
-    private final CarrierPool pool;
+    /** Null if it ends with its first strand. */
+    private final @Nullable CarrierPool pool;
+
     private volatile boolean hasTurn;
 
-    Carrier(CarrierPool pool) {
-        super(null, null, "schism-node", 0, false);
+    /** Without a pool, it serves a single strand, and inherits the thread-local values that the caller passes on. */
+    Carrier(@Nullable CarrierPool pool) {
+        super(null, null, "schism-node", 0, pool == null);
         this.pool = pool;
         setDaemon(true);
     }
@@ -50,6 +53,18 @@ final class Carrier extends Thread {
         LockSupport.unpark(this);
     }
 
+    /** The JDK knows only the carrier, as when it cancels a task or restores an interrupt, but it means the strand. */
+    @Override
+    public void interrupt() {
+        Strand caller = Strand.current();
+        Strand target = strand;
+        if (caller != null && target != null && target.process.equals(caller.process)) {
+            target.interrupted = true;
+        } else {
+            super.interrupt();
+        }
+    }
+
     void awaitTurn() {
         while (!hasTurn) {
             LockSupport.park();
@@ -70,6 +85,9 @@ final class Carrier extends Thread {
                 process.passTurn(null);
                 return;
             }
+            if (pool == null) {
+                return;
+            }
         }
     }
 
@@ -77,12 +95,14 @@ final class Carrier extends Thread {
         setContextClassLoader(first.process.loader);
         Strand next = first.run(this);
         // A strand that has not begun needs no switch of threads.
-        while (next != null && !next.begun()) {
+        while (pool != null && next != null && next.takesAnyCarrier()) {
             strand = next;
             next = next.run(this);
         }
         strand = null;
-        pool.release(this);
+        if (pool != null) {
+            pool.release(this);
+        }
         first.process.passTurn(next);
     }
 }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import shaded.schism.org.objectweb.asm.ClassVisitor;
 import shaded.schism.org.objectweb.asm.Handle;
 import shaded.schism.org.objectweb.asm.MethodVisitor;
@@ -13,7 +14,8 @@ import shaded.schism.org.objectweb.asm.Type;
 
 /**
  * Turns method references of one class into lambdas. A reference such as {@code LocalDate::now} has no instruction that
- * the {@link CallRewriter} could rewrite, so it gets a static method that makes the call.
+ * the {@link CallRewriter} could rewrite, so it gets a static method that makes the call. So does a call whose
+ * first argument must change, because the others cover that on the stack.
  */
 final class ReferenceBridges {
     private final String className;
@@ -51,17 +53,31 @@ final class ReferenceBridges {
         return bridge;
     }
 
-    /** Adds the bridges to the class. {@code rewriter} takes the name of a method and the visitor of its code. */
-    void write(ClassVisitor type, BiFunction<String, MethodVisitor, MethodVisitor> rewriter) {
+    /**
+     * Adds the bridges to the class.
+     *
+     * @param rewriter takes the name of a method and the visitor of its code
+     * @param takesThreshold accepts the targets whose first argument becomes {@code Long.MAX_VALUE}
+     */
+    void write(
+            ClassVisitor type,
+            BiFunction<String, MethodVisitor, MethodVisitor> rewriter,
+            Predicate<Handle> takesThreshold) {
         int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
         targets.forEach((bridge, target) -> {
             MethodVisitor code = type.visitMethod(access, bridge.getName(), bridge.getDesc(), null, null);
-            writeCall(rewriter.apply(bridge.getName(), code), bridge.getDesc(), target);
+            code.visitCode();
+            if (takesThreshold.test(target)) {
+                code.visitLdcInsn(Long.MAX_VALUE);
+                code.visitVarInsn(Opcodes.LSTORE, 1);
+                writeCall(code, bridge.getDesc(), target);
+            } else {
+                writeCall(rewriter.apply(bridge.getName(), code), bridge.getDesc(), target);
+            }
         });
     }
 
     private static void writeCall(MethodVisitor code, String descriptor, Handle target) {
-        code.visitCode();
         if (target.getTag() == Opcodes.H_NEWINVOKESPECIAL) {
             code.visitTypeInsn(Opcodes.NEW, target.getOwner());
             code.visitInsn(Opcodes.DUP);

@@ -27,12 +27,6 @@ final class RefusedMethods {
             java/nio/channels/AsynchronousChannelGroup awaitTermination
             java/nio/channels/AsynchronousFileChannel open
             java/nio/file/WatchService take poll(J
-            java/util/concurrent/ConcurrentHashMap forEach(J forEachEntry forEachKey forEachValue
-            java/util/concurrent/ConcurrentHashMap search searchEntries searchKeys searchValues
-            java/util/concurrent/ConcurrentHashMap reduce reduceToDouble reduceToInt reduceToLong
-            java/util/concurrent/ConcurrentHashMap reduceEntries reduceEntriesToDouble reduceEntriesToInt reduceEntriesToLong
-            java/util/concurrent/ConcurrentHashMap reduceKeys reduceKeysToDouble reduceKeysToInt reduceKeysToLong
-            java/util/concurrent/ConcurrentHashMap reduceValues reduceValuesToDouble reduceValuesToInt reduceValuesToLong
             java/util/concurrent/CountedCompleter <init>
             java/util/concurrent/CyclicBarrier await
             java/util/concurrent/Exchanger exchange

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of a {@link VirtualProcess}. The node knows it by a {@link Thread} that is never started, and a pooled
+ * A thread of a {@link VirtualProcess}. The node knows it by a {@link Thread} that is never started, and a
  * {@link Carrier} runs it. Used only by whoever has the turn.
  */
 final class Strand {
@@ -58,6 +58,10 @@ final class Strand {
     int draws;
 
     private final VirtualProcess.Task task;
+
+    /** The carrier that runs nothing else, or null if a pooled one will do. */
+    private final @Nullable Carrier reserved;
+
     private @Nullable Carrier carrier;
     private BooleanSupplier condition = () -> true;
     private long deadline = VirtualProcess.NEVER;
@@ -79,10 +83,11 @@ final class Strand {
         }
     }
 
-    Strand(VirtualProcess process, Thread identity, VirtualProcess.Task task) {
+    Strand(VirtualProcess process, Thread identity, VirtualProcess.Task task, @Nullable Carrier reserved) {
         this.process = process;
         this.identity = identity;
         this.task = task;
+        this.reserved = reserved;
     }
 
     /** Returns the calling strand, or null on any other thread, such as a cleaner. */
@@ -100,6 +105,10 @@ final class Strand {
 
     boolean begun() {
         return carrier != null;
+    }
+
+    boolean takesAnyCarrier() {
+        return carrier == null && reserved == null;
     }
 
     long deadline() {
@@ -126,7 +135,10 @@ final class Strand {
     }
 
     void resume() {
-        if (carrier == null) {
+        if (carrier == null && reserved != null) {
+            reserved.start();
+            carrier = reserved;
+        } else if (carrier == null) {
             carrier = process.carriers.take();
         }
         carrier.resume(this);

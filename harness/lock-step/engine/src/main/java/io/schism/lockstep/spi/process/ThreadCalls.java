@@ -23,13 +23,19 @@ public final class ThreadCalls {
         return Optional.ofNullable(Strand.require().process.threads.get(thread));
     }
 
+    /** The thread gets a new carrier, because that holds its thread-local values. */
     @Replaces
     public static void start(Thread thread) {
+        startOn(new Carrier(null), thread);
+    }
+
+    /** Starts a thread on a carrier that has not been started, or on a pooled one. */
+    static void startOn(@Nullable Carrier carrier, Thread thread) {
         Runnable body = thread.isVirtual() ? taskOf(thread).get() : thread;
         if (body == null) {
             throw UncontrolledCalls.reject("calls Thread.start on a virtual thread that reflection has created");
         }
-        Strand.require().process.start(thread, body::run);
+        Strand.require().process.start(thread, body::run, carrier);
     }
 
     @Replaces

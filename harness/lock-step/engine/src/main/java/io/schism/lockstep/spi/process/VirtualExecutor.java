@@ -21,7 +21,6 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the place of every thread pool in a {@link VirtualProcess}, and so has the constructors of both of its
@@ -146,9 +145,9 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
         return thread;
     }
 
-    private static void start(Workers workers, Thread worker) {
+    private void start(Workers workers, Thread worker) {
         workers.active.add(worker);
-        ThreadCalls.start(worker);
+        ThreadCalls.startOn(threadPerTask ? new Carrier(null) : null, worker);
     }
 
     private void runAlone(Runnable task) {
@@ -231,22 +230,11 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
         return dropped;
     }
 
-    /** Does what the inherited method does, except that an interrupt is restored on the strand, and not its carrier. */
     @Override
     public void close() {
         Workers workers = workers();
         workers.closing |= !workers.shutDown && getExecuteExistingDelayedTasksAfterShutdownPolicy();
-        shutdown();
-        Strand.uninterruptibly(() -> {
-            try {
-                if (!workers.terminated()) {
-                    Strand.require().await(workers::terminated, VirtualProcess.NEVER);
-                }
-            } catch (InterruptedException e) {
-                shutdownNow();
-                throw e;
-            }
-        });
+        super.close();
     }
 
     @Override
@@ -269,7 +257,6 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
         private final VirtualProcess process = accepting();
         private final long period;
         private long time;
-        private @Nullable Strand runner;
 
         Timed(Callable<V> task, long period) {
             super(task);
@@ -307,26 +294,11 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
 
         @Override
         public void run() {
-            runner = Strand.current();
-            try {
-                if (period == 0) {
-                    super.run();
-                } else if (runAndReset()) {
-                    var _ = after(period);
-                }
-            } finally {
-                runner = null;
+            if (period == 0) {
+                super.run();
+            } else if (runAndReset()) {
+                var _ = after(period);
             }
-        }
-
-        /** Interrupts the strand itself, because the inherited method would reach the carrier. */
-        @Override
-        public boolean cancel(boolean interrupt) {
-            boolean canceled = super.cancel(false);
-            if (canceled && interrupt && runner != null) {
-                runner.interrupted = true;
-            }
-            return canceled;
         }
 
         @Override

@@ -152,11 +152,11 @@ public final class VirtualProcess implements ControlledProcess {
             identity.setContextClassLoader(loader);
             spawned.put(name, identity);
         }
-        start(identity, task);
+        start(identity, task, null);
     }
 
-    void start(Thread identity, Task task) {
-        Strand strand = new Strand(this, identity, task);
+    void start(Thread identity, Task task, @Nullable Carrier reserved) {
+        Strand strand = new Strand(this, identity, task, reserved);
         threads.put(identity, strand);
         waiting.add(strand);
     }
