@@ -79,11 +79,14 @@
     <commons-statistics.version>1.3</commons-statistics.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.0</jackson.version>
+    <!-- Vert.x, which jetcd brings, needs Jackson 2. Testcontainers and its docker-java contain their own copy of it. -->
+    <jackson2.version>2.23.1</jackson2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <hppc.version>0.13.0</hppc.version>
     <sat4j.version>2.3.6</sat4j.version>
     <jmustache.version>1.17</jmustache.version>
+    <!-- Reads users' files as YAML 1.1, as Kubernetes and Ansible do. Jackson brings SnakeYAML Engine, for YAML 1.2. -->
     <snakeyaml.version>2.7</snakeyaml.version>
     <d3.version>7.9.2</d3.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -93,8 +96,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <!-- Version 3 needs Jackson 3. -->
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jmh.version>1.37</jmh.version>
     <surefire.version>3.7.0</surefire.version>
     <errorprone.version>2.54.0</errorprone.version>
@@ -108,7 +110,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -366,6 +368,11 @@
         <groupId>org.ow2.sat4j</groupId>
         <artifactId>org.ow2.sat4j.core</artifactId>
         <version>${sat4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson2.version}</version>
       </dependency>
       <dependency>
         <groupId>com.networknt</groupId>

@@ -12,12 +12,12 @@
 
   <dependencies>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
       <optional>true</optional>
     </dependency>
@@ -139,8 +139,16 @@
               <shadedPattern>shaded.schism.org.sat4j.</shadedPattern>
             </relocation>
             <relocation>
+              <pattern>org.snakeyaml.</pattern>
+              <shadedPattern>shaded.schism.org.snakeyaml.</shadedPattern>
+            </relocation>
+            <relocation>
               <pattern>org.yaml.</pattern>
               <shadedPattern>shaded.schism.org.yaml.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>tools.jackson.</pattern>
+              <shadedPattern>shaded.schism.tools.jackson.</shadedPattern>
             </relocation>
             <relocation>
               <pattern>META-INF/resources/webjars/</pattern>

@@ -1,7 +1,5 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.api.cluster.ClusterClient;
 import java.io.IOException;
 import java.net.URI;
@@ -12,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Reads and writes registers through etcd's JSON gateway. Jackson encodes byte arrays in Base64, as etcd expects. */
 class EtcdClient implements ClusterClient {
@@ -38,9 +38,8 @@ class EtcdClient implements ClusterClient {
         byte[] key = bytes.get(0);
         return switch (operation) {
             case "read" -> {
-                byte[] value =
-                        post("range", Map.of("key", key)).at("/kvs/0/value").binaryValue();
-                yield value == null ? null : Long.valueOf(new String(value, UTF_8));
+                JsonNode value = post("range", Map.of("key", key)).at("/kvs/0/value");
+                yield value.isMissingNode() ? null : Long.valueOf(new String(value.binaryValue(), UTF_8));
             }
             case "write" -> post("put", Map.of("key", key, "value", bytes.get(1)));
             case "cas" -> {

@@ -18,8 +18,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.ObjectReadContext;
 
 /**
  * Parses a {@code .jsonl} stream in parallel, in blocks of whole lines, a few blocks ahead of the caller. Plain lines
@@ -223,7 +224,7 @@ final class JsonBlocks implements AutoCloseable {
         }
 
         @Override
-        public Block call() throws IOException {
+        public Block call() {
             operations.clear();
             newlines = 0;
             lacksIndexes = false;
@@ -268,11 +269,12 @@ final class JsonBlocks implements AutoCloseable {
         }
 
         /** Parses the object at the offset and, if {@code rest}, those after it. Returns the offset after the last. */
-        private int parseWithJackson(int from, boolean rest) throws IOException {
+        private int parseWithJackson(int from, boolean rest) {
             OperationFields fields = new OperationFields(options.independentTuples(), processes);
             OperationJson.Values values = new OperationJson.Values(interner, options.keepsDoubles());
             int end = from;
-            try (JsonParser parser = JsonSource.JSON.createParser(bytes, from, length - from)) {
+            try (JsonParser parser =
+                    JsonSource.JSON.createParser(ObjectReadContext.empty(), bytes, from, length - from)) {
                 do {
                     parser.nextToken();
                     Operation operation = fields.read(parser, values, NO_INDEX);
@@ -291,7 +293,7 @@ final class JsonBlocks implements AutoCloseable {
                     end = skipWhitespace(end);
                 } while (rest && bytes[end] == '{');
                 return end;
-            } catch (JsonProcessingException e) {
+            } catch (JacksonException e) {
                 int lastLine = endOfLastLine(bytes, 0, length);
                 if (!options.tolerateTornEnd() || end < lastLine) {
                     throw e;

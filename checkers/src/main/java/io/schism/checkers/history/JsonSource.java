@@ -1,6 +1,7 @@
 package io.schism.checkers.history;
 
 import io.schism.base.spi.json.JsonLimits;
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.history.HistoryReader.OperationSource;
 import java.io.FilterInputStream;
@@ -9,22 +10,21 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonLocation;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.core.JsonToken;
-import shaded.schism.com.fasterxml.jackson.core.StreamReadFeature;
-import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import shaded.schism.com.fasterxml.jackson.core.io.JsonEOFException;
-import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.ObjectReadContext;
+import shaded.schism.tools.jackson.core.StreamReadFeature;
+import shaded.schism.tools.jackson.core.TokenStreamLocation;
+import shaded.schism.tools.jackson.core.exc.JacksonIOException;
+import shaded.schism.tools.jackson.core.exc.StreamConstraintsException;
+import shaded.schism.tools.jackson.core.exc.UnexpectedEndOfInputException;
+import shaded.schism.tools.jackson.core.json.JsonFactory;
+import shaded.schism.tools.jackson.core.json.JsonReadFeature;
 
 /** Reads operations from JSON objects, either in sequence ({@code .jsonl}) or in one array (elle-cli). */
 final class JsonSource implements OperationSource {
     static final JsonFactory JSON = JsonFactory.builder()
-            // JSON field names include the keys of map values in the history, so interning them would fill the JVM's
-            // string table.
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .streamReadConstraints(new JsonLimits())
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
@@ -45,12 +45,12 @@ final class JsonSource implements OperationSource {
     private long nextIndex;
     private @Nullable String dropped;
 
-    JsonSource(String name, InputStream in, HistoryOptions options, OperationFields fields) throws IOException {
+    JsonSource(String name, InputStream in, HistoryOptions options, OperationFields fields) {
         this.name = name;
         this.options = options;
         this.values = new OperationJson.Values(new Interner(), options.keepsDoubles());
         this.in = new TailTracker(in);
-        this.parser = JSON.createParser(this.in);
+        this.parser = JSON.createParser(ObjectReadContext.empty(), this.in);
         this.fields = fields;
     }
 
@@ -64,7 +64,7 @@ final class JsonSource implements OperationSource {
         if (ended) {
             return null;
         }
-        JsonLocation start = parser.currentLocation();
+        TokenStreamLocation start = parser.currentLocation();
         inOperation = false;
         try {
             JsonToken token = firstToken();
@@ -78,17 +78,19 @@ final class JsonSource implements OperationSource {
             }
             inOperation = true;
             return fields.read(parser, values, nextIndex++);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
         } catch (StreamConstraintsException e) {
-            JsonLocation value = parser.currentTokenLocation();
+            TokenStreamLocation value = parser.currentTokenLocation();
             throw MalformedHistoryException.at(name, value.getLineNr(), value.getColumnNr(), describe(e));
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             return malformed(start, e);
         } catch (MalformedHistoryException e) {
             throw MalformedHistoryException.at(name, start.getLineNr(), start.getColumnNr(), e.getMessage());
         }
     }
 
-    private @Nullable JsonToken firstToken() throws IOException {
+    private @Nullable JsonToken firstToken() {
         JsonToken token = parser.nextToken();
         if (!started) {
             started = true;
@@ -113,7 +115,7 @@ final class JsonSource implements OperationSource {
      * Handles a parse error. Ends the input if the error is in an unterminated last line and the options tolerate such
      * a line, and throws otherwise.
      */
-    private @Nullable Operation malformed(JsonLocation start, JsonProcessingException e) throws IOException {
+    private @Nullable Operation malformed(TokenStreamLocation start, JacksonException e) throws IOException {
         long lastLine = in.drain();
         boolean torn = !inArray && lastLine < in.length() && start.getByteOffset() >= lastLine;
         if (torn && options.tolerateTornEnd()) {
@@ -121,8 +123,8 @@ final class JsonSource implements OperationSource {
             dropped = describeTorn(in.length() - lastLine, start.getLineNr());
             return null;
         }
-        JsonLocation location = e.getLocation() == null ? start : e.getLocation();
-        if (!inOperation && !(e instanceof JsonEOFException)) {
+        TokenStreamLocation location = e.getLocation() == null ? start : e.getLocation();
+        if (!inOperation && !(e instanceof UnexpectedEndOfInputException)) {
             throw MalformedHistoryException.at(
                     name,
                     location.getLineNr(),
@@ -148,8 +150,8 @@ final class JsonSource implements OperationSource {
     }
 
     /** Describes a parser's error in one line. */
-    static String describe(JsonProcessingException e) {
-        String message = String.valueOf(e.getOriginalMessage());
+    static String describe(JacksonException e) {
+        String message = JsonStreams.problem(e);
         if (e instanceof StreamConstraintsException) {
             return message + MalformedHistoryException.LIMIT_HINT;
         }
@@ -159,7 +161,7 @@ final class JsonSource implements OperationSource {
     }
 
     /** Jackson has no type of exception for this. */
-    private static boolean isUndecodable(JsonProcessingException e) {
+    private static boolean isUndecodable(JacksonException e) {
         return String.valueOf(e.getOriginalMessage()).startsWith("Invalid UTF-8");
     }
 

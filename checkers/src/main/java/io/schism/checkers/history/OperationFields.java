@@ -2,13 +2,12 @@ package io.schism.checkers.history;
 
 import static io.schism.checkers.history.MalformedHistoryException.abbreviate;
 
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonToken;
 
 /**
  * A reusable builder that collects the fields of one input line into an operation. A malformed field is an error only
@@ -75,9 +74,9 @@ final class OperationFields {
      * @param parser positioned at the start of the object; left at its end
      * @param defaultIndex the index to use if the object has none
      */
-    Operation read(JsonParser parser, OperationJson.Values values, long defaultIndex) throws IOException {
+    Operation read(JsonParser parser, OperationJson.Values values, long defaultIndex) {
         clear();
-        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+        for (String field = parser.nextName(); field != null; field = parser.nextName()) {
             boolean number = parser.nextToken() == JsonToken.VALUE_NUMBER_INT
                     && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
             if (number && setIntegerField(field, parser.getLongValue())) {

@@ -1,13 +1,13 @@
 package io.schism.checkers.history;
 
 import io.schism.base.InputException;
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.base.spi.json.ValueWriter;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.Texts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
-import shaded.schism.com.fasterxml.jackson.core.JsonLocation;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.ObjectReadContext;
+import shaded.schism.tools.jackson.core.TokenStreamLocation;
+import shaded.schism.tools.jackson.core.exc.JacksonIOException;
 
 /** Reads and writes the keys, values and errors of operations as JSON text. Stateless. */
 public final class OperationJson {
-    private static final JsonFactory JSON = new JsonFactory();
 
     /** The length of a decimal fraction up to which it becomes a Double without a check for lost precision. */
     private static final int MAX_EXACT_LENGTH = 17;
@@ -40,10 +40,8 @@ public final class OperationJson {
      */
     public static String text(@Nullable Object value) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator generator = JSON.createGenerator(text)) {
+        try (JsonGenerator generator = JsonStreams.generator(text)) {
             ValueWriter.write(generator, value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return Texts.encodable(text.toString());
     }
@@ -95,7 +93,7 @@ public final class OperationJson {
     }
 
     private static @Nullable Object readValue(String text, boolean keepsDoubles) {
-        try (JsonParser parser = JSON.createParser(text)) {
+        try (JsonParser parser = JsonStreams.parser(text)) {
             if (parser.nextToken() == null) {
                 throw new MalformedHistoryException("an empty string is not JSON; write null for no value");
             }
@@ -110,7 +108,7 @@ public final class OperationJson {
                 throw new MalformedHistoryException(parseProblem);
             }
             return value;
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new MalformedHistoryException(
                     "'" + text + "' is not JSON; put strings in double quotes, as in \"free\"");
         }
@@ -125,9 +123,10 @@ public final class OperationJson {
      */
     public static void readValues(InputStream in, String name, Consumer<@Nullable Object> consumer) throws IOException {
         Values values = new Values(new Interner(), false);
-        try (JsonParser parser = JsonSource.JSON.createParser(HistoryReader.open(in, name))) {
+        try (JsonParser parser =
+                JsonSource.JSON.createParser(ObjectReadContext.empty(), HistoryReader.open(in, name))) {
             while (parser.nextToken() != null) {
-                JsonLocation start = parser.currentTokenLocation();
+                TokenStreamLocation start = parser.currentTokenLocation();
                 Object value = values.read(parser);
                 try {
                     consumer.accept(value);
@@ -135,8 +134,10 @@ public final class OperationJson {
                     throw MalformedHistoryException.at(name, start.getLineNr(), start.getColumnNr(), e.getMessage());
                 }
             }
-        } catch (JsonProcessingException e) {
-            JsonLocation location = e.getLocation();
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException e) {
+            TokenStreamLocation location = e.getLocation();
             throw MalformedHistoryException.at(
                     name,
                     location == null ? 1 : location.getLineNr(),
@@ -189,29 +190,29 @@ public final class OperationJson {
         }
 
         /** Reads the value at the parser's current token and leaves the parser on the value's last token. */
-        @Nullable Object read(JsonParser parser) throws IOException {
+        @Nullable Object read(JsonParser parser) {
             JsonToken token = parser.currentToken();
             return switch (token) {
                 case VALUE_NULL -> null;
                 case VALUE_TRUE -> true;
                 case VALUE_FALSE -> false;
                 case VALUE_NUMBER_INT -> integer(parser);
-                case VALUE_NUMBER_FLOAT -> parser.isNaN() ? parser.getText() : decimal(parser.getText());
+                case VALUE_NUMBER_FLOAT -> parser.isNaN() ? parser.getString() : decimal(parser.getString());
                 case VALUE_STRING ->
-                    interner.string(parser.getTextCharacters(), parser.getTextOffset(), parser.getTextLength());
+                    interner.string(parser.getStringCharacters(), parser.getStringOffset(), parser.getStringLength());
                 case START_ARRAY -> list(parser);
                 case START_OBJECT -> map(parser);
                 default -> throw new MalformedHistoryException("expected a value, but found " + token.asString());
             };
         }
 
-        private Object integer(JsonParser parser) throws IOException {
+        private Object integer(JsonParser parser) {
             return parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                     ? exact(parser.getBigIntegerValue())
                     : interner.integer(parser.getLongValue());
         }
 
-        private List<@Nullable Object> list(JsonParser parser) throws IOException {
+        private List<@Nullable Object> list(JsonParser parser) {
             @Nullable Object[] elements = new @Nullable Object[4];
             int size = 0;
             while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -223,7 +224,7 @@ public final class OperationJson {
             return new FixedList(size == elements.length ? elements : Arrays.copyOf(elements, size));
         }
 
-        private Map<String, @Nullable Object> map(JsonParser parser) throws IOException {
+        private Map<String, @Nullable Object> map(JsonParser parser) {
             Map<String, @Nullable Object> map = new LinkedHashMap<>();
             while (parser.nextToken() != JsonToken.END_OBJECT) {
                 String name = interner.string(parser.currentName());

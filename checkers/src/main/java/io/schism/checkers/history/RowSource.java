@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.ObjectReadContext;
 
 /**
  * Reads JSON rows that hold both the call and the return of an operation, like Porcupine's {@code Operation}:
@@ -88,23 +89,24 @@ final class RowSource implements OperationSource {
     }
 
     /** Returns whether the first object in the head of a JSON file is a row or one of {@link PorcupineEvents}. */
-    static boolean matchesHead(String head) throws IOException {
+    static boolean matchesHead(String head) {
         Set<String> names = new HashSet<>();
-        try (JsonParser parser = JsonSource.JSON.createParser(head.getBytes(StandardCharsets.ISO_8859_1))) {
+        try (JsonParser parser =
+                JsonSource.JSON.createParser(ObjectReadContext.empty(), head.getBytes(StandardCharsets.ISO_8859_1))) {
             if (parser.nextToken() == JsonToken.START_ARRAY) {
                 parser.nextToken();
             }
-            for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+            for (String field = parser.nextName(); field != null; field = parser.nextName()) {
                 names.add(FieldNames.normalized(field));
                 parser.nextToken();
                 if (field.equals("type")
-                        && (parser.getText().equals("invoke")
-                                || parser.getText().equals("info"))) {
+                        && (parser.getString().equals("invoke")
+                                || parser.getString().equals("info"))) {
                     return false;
                 }
                 parser.skipChildren();
             }
-        } catch (JsonProcessingException truncated) {
+        } catch (JacksonException truncated) {
             // The given start of the file may end inside the first object. Decide from the fields read so far.
         }
         if (PorcupineEvents.isEvent(names)) {

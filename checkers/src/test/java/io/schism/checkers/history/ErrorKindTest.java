@@ -2,6 +2,7 @@ package io.schism.checkers.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.spi.history.OperationWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,8 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.JsonGenerator;
 
 class ErrorKindTest {
     @ParameterizedTest
@@ -55,7 +55,7 @@ class ErrorKindTest {
     void survivesARoundTripThroughAFile(ErrorKind kind, @TempDir Path directory) throws IOException {
         Path file = directory.resolve("history.jsonl");
         Operation completion = failure("any text", kind);
-        try (JsonGenerator json = new JsonFactory().createGenerator(Files.newBufferedWriter(file))) {
+        try (JsonGenerator json = JsonStreams.generator(Files.newBufferedWriter(file))) {
             OperationWriter.write(json, new Operation(0, 0, 0, Operation.Type.INVOKE, "write", null, 1L, null));
             json.writeRaw('\n');
             OperationWriter.write(json, completion);

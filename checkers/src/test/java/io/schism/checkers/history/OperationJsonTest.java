@@ -3,6 +3,7 @@ package io.schism.checkers.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.spi.history.OperationWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -19,13 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.JsonGenerator;
 
 class OperationJsonTest {
     private static byte[] serialize(List<Operation> operations) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (JsonGenerator generator = new JsonFactory().createGenerator(out).setRootValueSeparator(null)) {
+        try (JsonGenerator generator = JsonStreams.generator(out)) {
             for (Operation operation : operations) {
                 OperationWriter.write(generator, operation);
                 generator.writeRaw('\n');

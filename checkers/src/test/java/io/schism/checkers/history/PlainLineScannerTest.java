@@ -10,7 +10,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.ObjectReadContext;
 
 /** Fuzzes the scanner against Jackson: whatever the scanner accepts, Jackson must read as the same operation. */
 class PlainLineScannerTest {
@@ -74,7 +75,7 @@ class PlainLineScannerTest {
 
             if (scanned != null) {
                 accepted++;
-                try (JsonParser parser = JsonSource.JSON.createParser(line, 0, length)) {
+                try (JsonParser parser = JsonSource.JSON.createParser(ObjectReadContext.empty(), line, 0, length)) {
                     parser.nextToken();
                     Operation expected = new OperationFields(false, new Processes())
                             .read(parser, new OperationJson.Values(Interner.ofOneValue(), false), 42);

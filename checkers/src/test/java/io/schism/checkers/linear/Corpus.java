@@ -1,16 +1,17 @@
 package io.schism.checkers.linear;
 
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.ExternalCorpus;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonToken;
 
 /** Histories with known verdicts from Porcupine and Knossos, read from the {@link ExternalCorpus}. */
 final class Corpus {
@@ -23,8 +24,7 @@ final class Corpus {
     static List<Row> rows() throws IOException {
         Path directory = ExternalCorpus.directory();
         List<Row> rows = new ArrayList<>();
-        try (JsonParser parser =
-                new JsonFactory().createParser(directory.resolve("index.json").toFile())) {
+        try (JsonParser parser = JsonStreams.parser(Files.newInputStream(directory.resolve("index.json")))) {
             parser.nextToken();
             while (parser.nextToken() == JsonToken.START_OBJECT) {
                 Map<?, ?> row = (Map<?, ?>) value(parser);
@@ -60,7 +60,7 @@ final class Corpus {
                 return list;
             }
             case VALUE_STRING -> {
-                return parser.getText();
+                return parser.getString();
             }
             case VALUE_NUMBER_INT -> {
                 return parser.getLongValue();

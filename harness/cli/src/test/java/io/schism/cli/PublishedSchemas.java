@@ -6,14 +6,14 @@ import com.networknt.schema.Error;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** The JSON Schemas in {@code docs/reference/schemas}. */
 public enum PublishedSchemas {
@@ -40,7 +40,7 @@ public enum PublishedSchemas {
 
     /** Returns the part of this schema at a JSON pointer. */
     public JsonNode at(String pointer) throws IOException {
-        return new ObjectMapper().readTree(read(Path.of(file))).at(pointer);
+        return Json.plainMapper().readTree(read(Path.of(file))).at(pointer);
     }
 
     /** Asserts that the {@code verdict.json} of a run conforms to its schema. */

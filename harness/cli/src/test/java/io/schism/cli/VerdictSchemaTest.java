@@ -3,6 +3,7 @@ package io.schism.cli;
 import static io.schism.cli.PublishedSchemas.VERDICT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -32,9 +33,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import shaded.schism.tools.jackson.databind.JavaType;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.SerializationConfig;
+import shaded.schism.tools.jackson.databind.introspect.BeanPropertyDefinition;
+import shaded.schism.tools.jackson.databind.introspect.ClassIntrospector;
 
 /**
  * Checks that the published schema of {@code verdict.json} matches the code. The verdict files of real runs are
@@ -76,8 +79,7 @@ class VerdictSchemaTest {
                 List.of("a note"));
 
         PublishedSchemas.assertValidVerdict(directory);
-        assertThat(new ObjectMapper().readTree(run.verdictFile().toFile()).fieldNames())
-                .toIterable()
+        assertThat(Json.plainMapper().readTree(run.verdictFile().toFile()).propertyNames())
                 .containsExactlyElementsOf(keys("/properties"));
         assertThat(run.readVerdict().orElseThrow().parts()).containsExactly(result);
     }
@@ -115,10 +117,10 @@ class VerdictSchemaTest {
                 Arrays.stream(ErrorKind.values()).map(ErrorKind::id).toList();
 
         assertThat(VERDICT.at("/$defs/operation/properties/errorKind/enum"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .hasSameElementsAs(errorKinds);
         assertThat(VERDICT.at("/$defs/coverageDetails/propertyNames/enum"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .filteredOn(name -> !name.equals("unavailableFaults"))
                 .hasSameElementsAs(
                         Arrays.stream(Coverage.values()).map(Coverage::id).toList());
@@ -131,8 +133,13 @@ class VerdictSchemaTest {
     }
 
     private static List<String> keys(Class<?> type) {
-        ObjectMapper mapper = new ObjectMapper();
-        return mapper.getSerializationConfig().introspect(mapper.constructType(type)).findProperties().stream()
+        SerializationConfig config = Json.plainMapper().serializationConfig();
+        JavaType record = config.constructType(type);
+        ClassIntrospector introspector = config.classIntrospectorInstance();
+        return introspector
+                .introspectForSerialization(record, introspector.introspectClassAnnotations(record))
+                .findProperties()
+                .stream()
                 .map(BeanPropertyDefinition::getName)
                 .toList();
     }

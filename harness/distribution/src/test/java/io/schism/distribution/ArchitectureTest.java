@@ -130,6 +130,15 @@ class ArchitectureTest {
                 .should()
                 .accessTargetWhere(
                         calls("java\\.nio\\.file\\.Files\\.(readString|readAllLines|lines|newBufferedReader)"))),
+        // These throw if another program's JSON has a value of an unexpected type, unless they are given a default.
+        CONVERSIONS_OF_JSON_HAVE_A_DEFAULT(() -> noClasses()
+                .should()
+                .accessTargetWhere(calls(
+                                ".*\\.jackson\\..*Node\\.(as(String|Boolean|Int|Long|Double)|findValuesAsString)")
+                        .and(DescribedPredicate.describe(
+                                "without a default",
+                                access -> access.getName().startsWith("find")
+                                        || access.getTarget().getFullName().endsWith("()"))))),
         ONLY_RAFT_LIBRARIES_NEED_SLF4J(
                 () -> onlyIn(List.of("io.schism.ratis..", "io.schism.sofajraft.."), "org.slf4j..")),
         ONLY_MAIN_EXITS(() -> noClasses()

@@ -11,8 +11,8 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.io.grpc.Status;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Checks that Schism adds no library, and no file of a library, to the class path of a user's project. */
 class FootprintTest {

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Runs the shell steps of {@code action.yml} as a GitHub runner does, with a release whose Schism is a script. */
 @Timeout(300)
@@ -68,7 +68,7 @@ class GitHubActionIT {
                 .properties()
                 .forEach(input -> context.put(
                         "inputs." + input.getKey(),
-                        input.getValue().path("default").asText()));
+                        input.getValue().path("default").asString()));
         context.put("github.action_repository", "unused/unused");
         context.put("github.run_attempt", "1");
         context.put(ARTIFACT_URL, "https://example.com/7");
@@ -177,10 +177,10 @@ class GitHubActionIT {
                             .map(file -> artifact.relativize(file).toString()))
                     .containsExactlyInAnyOrderElementsOf(harmless);
         }
-        assertThat(action.findValue("PUBLISHED").asText()).isEqualToNormalizingWhitespace(PublishedFiles.LIST);
+        assertThat(action.findValue("PUBLISHED").asString()).isEqualToNormalizingWhitespace(PublishedFiles.LIST);
         assertThat(action.findValues("with"))
                 .filteredOn(with -> with.has("key"))
-                .flatMap(cache -> cache.path("path").asText().lines().toList())
+                .flatMap(cache -> cache.path("path").asString().lines().toList())
                 .isNotEmpty()
                 .allMatch(
                         glob -> PublishedFiles.includes(Path.of(glob.toString().replace('*', '0'))));
@@ -325,14 +325,14 @@ class GitHubActionIT {
         Path path = Files.createFile(workspace.resolve("github-path"));
         Path output = workspace.resolve("github-output");
         for (JsonNode step : action.at("/runs/steps")) {
-            if (step.has("if") && !holds(step.path("if").asText())) {
+            if (step.has("if") && !holds(step.path("if").asString())) {
                 continue;
             }
-            if (step.path("uses").asText().startsWith("actions/cache")) {
-                context.put("cached", step.at("/with/path").asText());
+            if (step.path("uses").asString().startsWith("actions/cache")) {
+                context.put("cached", step.at("/with/path").asString());
             }
-            if (step.path("uses").asText().startsWith("actions/upload-artifact")) {
-                context.put("uploaded", step.at("/with/path").asText());
+            if (step.path("uses").asString().startsWith("actions/upload-artifact")) {
+                context.put("uploaded", step.at("/with/path").asString());
                 if (context.get(ARTIFACT_URL).isEmpty()
                         && !step.path("continue-on-error").asBoolean()) {
                     return UPLOAD_FAILED;
@@ -341,7 +341,7 @@ class GitHubActionIT {
             if (!step.has("run")) {
                 continue;
             }
-            assertThat(step.path("run").asText()).doesNotContain("${{");
+            assertThat(step.path("run").asString()).doesNotContain("${{");
             Map<String, String> environment = new HashMap<>(Map.of(
                     "PATH",
                     Files.readString(path).replace('\n', ':') + System.getenv("PATH"),
@@ -363,14 +363,14 @@ class GitHubActionIT {
             step.path("env")
                     .properties()
                     .forEach(variable -> environment.put(
-                            variable.getKey(), evaluate(variable.getValue().asText())));
-            int status = bash(step.path("run").asText(), environment);
+                            variable.getKey(), evaluate(variable.getValue().asString())));
+            int status = bash(step.path("run").asString(), environment);
             if (status != 0) {
                 return status;
             }
             for (String line : Files.readAllLines(output)) {
                 String[] pair = line.split("=", 2);
-                context.put("steps." + step.path("id").asText() + ".outputs." + pair[0], pair[1]);
+                context.put("steps." + step.path("id").asString() + ".outputs." + pair[0], pair[1]);
             }
         }
         return 0;

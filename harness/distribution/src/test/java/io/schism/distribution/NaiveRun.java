@@ -1,5 +1,6 @@
 package io.schism.distribution;
 
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +13,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
 
 /**
  * Recomputes the summary numbers of a three-node {@code store} run from its raw files, by brute force and without using
@@ -39,7 +40,7 @@ final class NaiveRun {
         }
 
         String f() {
-            return request.path("f").asText();
+            return request.path("f").asString("");
         }
 
         String node() {
@@ -47,15 +48,15 @@ final class NaiveRun {
         }
 
         String error() {
-            return response.path("error").asText();
+            return response.path("error").asString("");
         }
 
         boolean ok() {
-            return response.path("type").asText().equals("ok");
+            return response.path("type").asString("").equals("ok");
         }
 
         long revision() {
-            return ok() ? response.path("value").path("at").asLong() : 0;
+            return ok() ? response.path("value").path("at").asLong(0) : 0;
         }
 
         boolean readsLatest() {
@@ -63,10 +64,10 @@ final class NaiveRun {
         }
 
         long keysWritten() {
-            long keys = response.path("value").path("deleted").asLong();
-            String branch = response.path("value").path("succeeded").asBoolean() ? "then" : "else";
+            long keys = response.path("value").path("deleted").asLong(0);
+            String branch = response.path("value").path("succeeded").asBoolean(false) ? "then" : "else";
             for (JsonNode step : request.path("value").path(branch)) {
-                keys += step.path(0).asText().equals("put") ? 1 : 0;
+                keys += step.path(0).asString("").equals("put") ? 1 : 0;
             }
             return keys;
         }
@@ -79,7 +80,7 @@ final class NaiveRun {
         }
 
         boolean serializable() {
-            return request.path("value").path("serializable").asBoolean();
+            return request.path("value").path("serializable").asBoolean(false);
         }
 
         String kind() {
@@ -91,7 +92,7 @@ final class NaiveRun {
         }
 
         String outcome() {
-            String type = response.path("type").asText();
+            String type = response.path("type").asString("");
             if (!type.equals("fail")) {
                 return type;
             }
@@ -111,7 +112,7 @@ final class NaiveRun {
     private record Term(String node, double from, double to) {}
 
     NaiveRun(Path run) throws IOException {
-        threads = new ObjectMapper()
+        threads = Json.plainMapper()
                 .readTree(run.resolve("run.json").toFile())
                 .path("concurrency")
                 .asInt();
@@ -119,10 +120,10 @@ final class NaiveRun {
         roles = lines(run.resolve("roles.jsonl"));
         Map<Integer, JsonNode> open = new HashMap<>();
         for (JsonNode line : lines(run.resolve("history.jsonl"))) {
-            int process = line.path("process").asInt();
+            int process = line.path("process").asInt(0);
             if (!line.path("process").isInt()) {
                 nemesis.add(line);
-            } else if (line.path("type").asText().equals("invoke")) {
+            } else if (line.path("type").asString().equals("invoke")) {
                 open.put(process, line);
             } else {
                 ops.add(new Op(open.remove(process), line, process % threads));
@@ -160,7 +161,7 @@ final class NaiveRun {
                 .filter(op -> kind.equals("read") || op.wrote())
                 .forEach(op -> times.add(op.end())); // sorted
         List<JsonNode> power = nemesis.stream()
-                .filter(line -> line.path("f").asText().equals("power"))
+                .filter(line -> line.path("f").asString().equals("power"))
                 .toList();
         double off = power.get(0).path("value").path("since").asLong() / 1e9;
         double on = time(power.get(1));
@@ -180,7 +181,7 @@ final class NaiveRun {
 
     List<JsonNode> events(String event) {
         return faults.stream()
-                .filter(line -> line.path("event").asText().equals(event))
+                .filter(line -> line.path("event").asString().equals(event))
                 .toList();
     }
 
@@ -194,7 +195,7 @@ final class NaiveRun {
 
     Map<String, Long> families() {
         Map<String, Long> families = new LinkedHashMap<>();
-        events("begun").forEach(line -> families.merge(line.path("fault").asText(), 1L, Long::sum));
+        events("begun").forEach(line -> families.merge(line.path("fault").asString(), 1L, Long::sum));
         return families;
     }
 
@@ -300,11 +301,11 @@ final class NaiveRun {
         if (f.equals("txn")) {
             for (String branch : List.of("then", "else")) {
                 request.path(branch)
-                        .forEach(step -> targets.addAll(targets(step.path(0).asText(), step.path(1))));
+                        .forEach(step -> targets.addAll(targets(step.path(0).asString(""), step.path(1))));
             }
         } else if (!f.matches("get|grant")) {
             targets.add(request.path(request.has("key") ? "key" : request.has("name") ? "name" : "lease")
-                    .asText());
+                    .asString(""));
         }
         return targets;
     }
@@ -345,12 +346,12 @@ final class NaiveRun {
     private List<Term> terms() {
         List<Term> terms = new ArrayList<>();
         for (int i = 0; i < roles.size(); i++) {
-            String node = roles.get(i).path("node").asText();
+            String node = roles.get(i).path("node").asString();
             double from = time(roles.get(i));
-            if (roles.get(i).path("role").asText().equals("leader")) {
+            if (roles.get(i).path("role").asString().equals("leader")) {
                 Stream<Double> steppedDown = roles.stream()
                         .skip(i + 1L)
-                        .filter(line -> line.path("node").asText().equals(node))
+                        .filter(line -> line.path("node").asString().equals(node))
                         .map(NaiveRun::time);
                 Stream<Double> killed = begun("kill|power").stream()
                         .filter(fault -> down(fault, node) && time(fault) > from)
@@ -423,7 +424,7 @@ final class NaiveRun {
 
     private List<JsonNode> begun(String families) {
         return events("begun").stream()
-                .filter(line -> line.path("fault").asText().matches(families))
+                .filter(line -> line.path("fault").asString().matches(families))
                 .toList();
     }
 
@@ -447,7 +448,7 @@ final class NaiveRun {
     }
 
     private static List<JsonNode> lines(Path file) throws IOException {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.plainMapper();
         List<JsonNode> lines = new ArrayList<>();
         for (String line : Files.readAllLines(file)) {
             lines.add(json.readTree(line));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.StandInImages;
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** Runs the Compose files in {@code examples/compose} as a user would. */
 @Timeout(400)
@@ -140,9 +140,9 @@ class ComposeIT {
                     .containsIgnoringCase("not available: disk faults")
                     .contains("modprobe fuse", "syncs not seen");
         }
-        assertThat(new ObjectMapper()
+        assertThat(Json.plainMapper()
                         .readTree(run().resolve("verdict.json").toFile())
-                        .findValuesAsText("leftOut"))
+                        .findValuesAsString("leftOut"))
                 .contains("machine");
     }
 

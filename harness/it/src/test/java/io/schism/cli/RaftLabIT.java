@@ -3,6 +3,7 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.schism.base.spi.json.Json;
 import io.schism.linux.Requires;
 import java.io.IOException;
 import java.net.URI;
@@ -20,8 +21,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.w3c.dom.Document;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Runs {@code schism maelstrom raft} on the two example nodes, with and without seeded bugs. */
 @Timeout(400)
@@ -110,14 +110,14 @@ class RaftLabIT {
 
         CommandRun run = lab(PYTHON, "--case=" + labCase, "--json", "--junit=" + xml, "--", bug);
 
-        JsonNode result = new ObjectMapper().readTree(run.out()).path("cause");
-        assertThat(result.path("result").asText()).as(run.out()).isEqualTo("fail");
-        assertThat(result.path("rule").asText()).as(run.out()).isEqualTo(rule);
-        assertThat(Path.of(URI.create(result.path("report").asText()))).isNotEmptyFile();
+        JsonNode result = Json.plainMapper().readTree(run.out()).path("cause");
+        assertThat(result.path("result").asString()).as(run.out()).isEqualTo("fail");
+        assertThat(result.path("rule").asString()).as(run.out()).isEqualTo(rule);
+        assertThat(Path.of(URI.create(result.path("report").asString()))).isNotEmptyFile();
         Document junit =
                 DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(xml.toFile());
         assertThat(junit.getElementsByTagName("failure").item(0).getTextContent())
-                .contains(result.path("reason").asText());
+                .contains(result.path("reason").asString());
         assertThat(run.exit()).isEqualTo(1);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.Await;
 import io.schism.api.cluster.ClusterClient;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.ClusterTest;
@@ -36,8 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Tests etcd as a user-defined system: one container and a minimal client for its JSON API. */
 @Timeout(300)
@@ -235,7 +235,7 @@ class ContainerClusterIT {
             if (response.statusCode() != 200) {
                 throw new IllegalStateException(response.body());
             }
-            return new ObjectMapper().readTree(response.body());
+            return Json.plainMapper().readTree(response.body());
         }
 
         private static String put(String key, Object value) {
@@ -251,7 +251,7 @@ class ContainerClusterIT {
             return found.isMissingNode()
                     ? null
                     : (Object) Long.valueOf(
-                            new String(Base64.getDecoder().decode(found.asText()), StandardCharsets.UTF_8));
+                            new String(Base64.getDecoder().decode(found.asString()), StandardCharsets.UTF_8));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.linux.Requires;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** Replays schedules on the etcd on the PATH. The seeded bug is a wrapper script that loops instead of starting it. */
 @Timeout(600)
@@ -72,6 +72,6 @@ class BusyLoopIT {
                 "replay", schedule.toString(), "--binary=" + wrapper, "--json", "--runs=" + directory.resolve("runs"));
 
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
-        return new ObjectMapper().readTree(run.out()).path("reason").asText();
+        return Json.plainMapper().readTree(run.out()).path("reason").asString();
     }
 }

@@ -2,6 +2,7 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.linux.Requires;
 import java.io.IOException;
@@ -11,8 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Runs the shard of a campaign whose only planned run is an exploration of an etcd that serves stale reads. */
 @Timeout(900)
@@ -44,11 +44,11 @@ class ExploringCampaignIT {
         assertThat(shard.exit()).as(shard.out() + shard.err()).isEqualTo(1);
         assertThat(merge.exit()).as(merge.out() + merge.err()).isEqualTo(1);
         Path campaign = directory.resolve("whole/campaigns/a");
-        JsonNode failures = new ObjectMapper()
+        JsonNode failures = Json.plainMapper()
                 .readTree(campaign.resolve("summary.json").toFile())
                 .get("failures");
         JsonNode failure = failures.get(0);
-        String reproducer = failure.get("report").asText().replace("report.html", "reproducer.schedule");
+        String reproducer = failure.get("report").asString().replace("report.html", "reproducer.schedule");
         assertThat(campaign.resolve("campaign.html"))
                 .content(StandardCharsets.UTF_8)
                 .contains("href=\"" + reproducer + "\"");
@@ -59,13 +59,13 @@ class ExploringCampaignIT {
                 .content(StandardCharsets.UTF_8)
                 .contains("explore: safety", reproducer);
 
-        String replay = failure.get("repeat").asText().replaceFirst(".* replay ", "replay ");
+        String replay = failure.get("repeat").asString().replaceFirst(".* replay ", "replay ");
         CommandRun replayed = CommandRun.of((replay + " --runs=" + directory).split(" "));
         assertThat(replayed.exit()).as(replayed.out() + replayed.err()).isEqualTo(1);
 
         Path baseline = Files.write(
                 directory.resolve("baseline.yaml"),
-                failures.findValuesAsText("id").stream()
+                failures.findValuesAsString("id").stream()
                         .distinct()
                         .map(id -> "- {id: '" + id + "', reason: a test}")
                         .toList());

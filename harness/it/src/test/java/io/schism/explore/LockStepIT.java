@@ -3,6 +3,7 @@ package io.schism.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
 import io.schism.etcd.internal.NeedsEtcd;
@@ -25,8 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Runs {@code explore} and {@code replay} on the etcd on the PATH. Its unsafe settings are the seeded bugs. */
 @Timeout(600)
@@ -51,18 +51,18 @@ class LockStepIT {
         JsonNode found = run(
                 1,
                 "explore --system etcd --nodes 3 --seed 2 --workload append --set read=serializable --shrink-limit 20s");
-        Path reproducer = Path.of(found.get("reproducer").asText());
+        Path reproducer = Path.of(found.get("reproducer").asString());
 
         assertThat(found.get("confirmedReplays").asInt()).isEqualTo(3);
         assertThat(run(1, "replay " + reproducer).get("diverged").asInt()).isZero();
-        CommandRun check = CommandRun.of("check", found.get("directory").asText());
+        CommandRun check = CommandRun.of("check", found.get("directory").asString());
         assertThat(check.exit()).isEqualTo(1);
         assertThat(check.out()).contains(" in step ");
 
         // Whether every later step still applies depends on how far the schedule was shrunk.
         CommandRun fixed = execute("replay " + reproducer + " --set read=linearizable");
-        JsonNode replay = new ObjectMapper().readTree(fixed.out());
-        boolean skippedAStep = replay.get("reason").asText().endsWith("did not apply");
+        JsonNode replay = Json.plainMapper().readTree(fixed.out());
+        boolean skippedAStep = replay.get("reason").asString().endsWith("did not apply");
         assertThat(fixed.exit()).as(fixed.out()).isEqualTo(skippedAStep ? 2 : 0);
         assertThat(replay.get("diverged").asInt()).isOne();
     }
@@ -82,14 +82,14 @@ class LockStepIT {
     void continuesPastWhatTheBaselineAccepts() throws IOException {
         String search =
                 "explore --system etcd --nodes 3 --seed 2 --workload append --set read=serializable --shrink-limit 0s";
-        String id = run(1, search).get("rejected").get(0).get("id").asText();
+        String id = run(1, search).get("rejected").get(0).get("id").asString();
         Path baseline =
                 Files.writeString(directory.resolve("baseline.yaml"), "- id: \"" + id + "\"\n  reason: a test\n");
 
         JsonNode next = run(1, search + " --baseline " + baseline);
 
         assertThat(next.get("accepted").has(id)).isTrue();
-        assertThat(next.get("rejected").findValuesAsText("id")).isNotEmpty().doesNotContain(id);
+        assertThat(next.get("rejected").findValuesAsString("id")).isNotEmpty().doesNotContain(id);
     }
 
     @Test
@@ -98,10 +98,10 @@ class LockStepIT {
 
         assertThat(run(1, "replay " + schedule + " --set read=serializable")
                         .get("reason")
-                        .asText())
+                        .asString())
                 .isEqualTo(
                         "Stale read: n3 returned the writes [] in step 4, but n1 had acknowledged write 1 in step 3.");
-        String control = run(0, "replay " + schedule).get("directory").asText();
+        String control = run(0, "replay " + schedule).get("directory").asString();
         assertThat(CommandRun.of("check", control).exit()).isZero();
     }
 
@@ -146,7 +146,7 @@ class LockStepIT {
                 """);
 
         Path run = Path.of(
-                run(0, "replay " + schedule + " --binary 3.7").get("directory").asText());
+                run(0, "replay " + schedule + " --binary 3.7").get("directory").asString());
 
         assertThat(run.resolve("nodes/n2"))
                 .isDirectoryContaining(log -> contentOf(log.toFile()).contains("repaired"));
@@ -197,7 +197,7 @@ class LockStepIT {
         JsonNode result = run(0, "replay " + schedule + " --binary 3.7");
 
         assertThat(result.get("elections").asInt()).isEqualTo(1);
-        assertThat(Path.of(result.get("directory").asText(), "nodes/n5/output.log"))
+        assertThat(Path.of(result.get("directory").asString(), "nodes/n5/output.log"))
                 .content(StandardCharsets.UTF_8)
                 .contains("applied incoming Raft snapshot");
     }
@@ -285,7 +285,7 @@ class LockStepIT {
 
         JsonNode result = run(0, "replay " + schedule + " --set wal-segment-bytes=" + bytes);
 
-        String log = Files.readString(Path.of(result.get("directory").asText(), "nodes/n1/output.log"));
+        String log = Files.readString(Path.of(result.get("directory").asString(), "nodes/n1/output.log"));
         assertThat(log).contains("closed etcd server");
         assertThat(log.contains("created a new WAL segment")).isEqualTo(rotates);
     }
@@ -303,7 +303,7 @@ class LockStepIT {
 
         JsonNode result = run(1, "replay " + schedule("voters=3", "crash n2\nrestart n2") + " --binary " + wrapper);
 
-        assertThat(result.get("reason").asText()).contains("n2 did not finish its shutdown");
+        assertThat(result.get("reason").asString()).contains("n2 did not finish its shutdown");
         run(0, "replay " + schedule("voters=3", "crash n3\nrestart n3\nheal") + " --binary " + wrapper);
     }
 
@@ -317,7 +317,7 @@ class LockStepIT {
         JsonNode result = run(2, "replay " + schedule("voters=3", "write n1\ndeliver vote n1>n2"));
 
         assertThat(result.get("divergedAt").asInt()).isEqualTo(2);
-        assertThat(CommandRun.of("check", result.get("directory").asText()).exit())
+        assertThat(CommandRun.of("check", result.get("directory").asString()).exit())
                 .isEqualTo(2);
     }
 
@@ -325,7 +325,7 @@ class LockStepIT {
     void isUnknownIfTheServersDoNotStart() throws IOException {
         JsonNode result = run(2, "explore --system etcd --set flag=--no-such-flag");
 
-        assertThat(result.get("reason").asText()).startsWith("the cluster did not start: n1 exited");
+        assertThat(result.get("reason").asString()).startsWith("the cluster did not start: n1 exited");
     }
 
     @Test
@@ -341,7 +341,7 @@ class LockStepIT {
 
         JsonNode result = run(1, "replay " + schedule("voters=3", "crash n2\nheal") + " --binary " + wrapper);
 
-        assertThat(Files.readString(Path.of(result.get("directory").asText(), "verdict.json")))
+        assertThat(Files.readString(Path.of(result.get("directory").asString(), "verdict.json")))
                 .contains("failed-restart (panic: entry _ is missing)");
         run(0, "replay " + schedule("voters=3", "crash n3\nheal") + " --binary " + wrapper);
     }
@@ -422,7 +422,7 @@ class LockStepIT {
     private JsonNode run(int exit, String command) throws IOException {
         CommandRun run = execute(command);
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
-        return new ObjectMapper().readTree(run.out());
+        return Json.plainMapper().readTree(run.out());
     }
 
     private void assertUsageError(String command, String message) {

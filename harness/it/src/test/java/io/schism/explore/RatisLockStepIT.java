@@ -3,6 +3,7 @@ package io.schism.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.IOException;
@@ -16,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Runs Ratis in lock-step, from the command line and from a test. */
 @Timeout(600)
@@ -101,7 +101,7 @@ class RatisLockStepIT {
         assertThat(result.get("failed").asInt()).isEqualTo(3);
         assertThat(result.get("diverged").asInt()).isZero();
         // The reason is the worst violation, which may be a stale read that the broken rule caused.
-        assertThat(Path.of(result.get("directory").asText(), "verdict.json"))
+        assertThat(Path.of(result.get("directory").asString(), "verdict.json"))
                 .content()
                 .containsPattern("Raft rule \\S+ broken");
     }
@@ -118,14 +118,14 @@ class RatisLockStepIT {
         "ratis-single-voter-stale-read, Stale read"
     })
     void reproducesABugOfTheCatalog(String bug, String violation) throws IOException {
-        assertThat(run(1, "replay builtin:" + bug).get("reason").asText()).contains(violation);
+        assertThat(run(1, "replay builtin:" + bug).get("reason").asString()).contains(violation);
     }
 
     @Test
     void losesTheListenerOnlyInAddMode() throws IOException {
         String replay = "replay ../../docs/found/ratis-add-drops-listeners.schedule";
 
-        assertThat(run(1, replay).get("reason").asText()).contains("Lost member");
+        assertThat(run(1, replay).get("reason").asString()).contains("Lost member");
         run(0, replay + " --set reconfigure=compare-and-set");
     }
 
@@ -133,7 +133,7 @@ class RatisLockStepIT {
     void passesANativePropertyThrough() throws IOException {
         String replay = "replay " + schedule("voters=3", "heal") + " --set raft.server.read.read-index.type=";
 
-        assertThat(run(1, replay + "REPLIED_INDEX").get("reason").asText()).contains("commit-by-quorum");
+        assertThat(run(1, replay + "REPLIED_INDEX").get("reason").asString()).contains("commit-by-quorum");
         run(0, replay + "APPLIED_INDEX");
     }
 
@@ -166,6 +166,6 @@ class RatisLockStepIT {
     private JsonNode run(int exit, String command) throws IOException {
         CommandRun run = CommandRun.of((command + " --json --runs " + directory).split(" "));
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
-        return new ObjectMapper().readTree(run.out());
+        return Json.plainMapper().readTree(run.out());
     }
 }

@@ -2,6 +2,7 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.EpisodePool;
@@ -20,13 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.org.objectweb.asm.ClassReader;
 import shaded.schism.org.objectweb.asm.ClassWriter;
 import shaded.schism.org.objectweb.asm.Opcodes;
 import shaded.schism.org.objectweb.asm.tree.ClassNode;
 import shaded.schism.org.objectweb.asm.tree.InsnNode;
 import shaded.schism.org.objectweb.asm.tree.MethodNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
 
 /** Runs a build of Ratis in lock-step that has a seeded bug. */
 @Timeout(600)
@@ -53,9 +54,9 @@ class SeededRatisIT {
         CommandRun control = CommandRun.of(replay.split(" "));
 
         assertThat(seeded.exit()).as(seeded.out() + seeded.err()).isEqualTo(1);
-        ObjectMapper json = new ObjectMapper();
-        File verdict = new File(json.readTree(seeded.out()).get("directory").asText(), "verdict.json");
-        assertThat(json.readTree(verdict).at("/failures/0/anomaly").asText())
+        ObjectMapper json = Json.plainMapper();
+        File verdict = new File(json.readTree(seeded.out()).get("directory").asString(), "verdict.json");
+        assertThat(json.readTree(verdict).at("/failures/0/anomaly").asString())
                 .startsWith("crash (Terminating due to java.lang.NullPointerException")
                 .endsWith("SegmentedRaftLogWorker$FinalizeLogSegment.execute)");
         assertThat(control.exit()).as(control.out() + control.err()).isZero();
@@ -152,9 +153,9 @@ class SeededRatisIT {
         CommandRun run = CommandRun.of(
                 ("replay " + schedule + options + " --json --runs " + directory.resolve("runs")).split(" "));
         assertThat(run.exit()).as(run.out() + run.err()).isIn(0, 1);
-        ObjectMapper json = new ObjectMapper();
-        File verdict = new File(json.readTree(run.out()).get("directory").asText(), "verdict.json");
-        return json.readTree(verdict).path("failures").findValuesAsText("anomaly").stream()
+        ObjectMapper json = Json.plainMapper();
+        File verdict = new File(json.readTree(run.out()).get("directory").asString(), "verdict.json");
+        return json.readTree(verdict).path("failures").findValuesAsString("anomaly").stream()
                 .filter(anomaly -> !anomaly.equals("read-index-confirmed"))
                 .toList();
     }

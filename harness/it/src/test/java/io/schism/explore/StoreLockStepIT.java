@@ -2,6 +2,7 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.linux.Requires;
@@ -13,8 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Runs the {@code store} workload and the shared clock on real servers. */
 @Timeout(600)
@@ -46,7 +46,7 @@ class StoreLockStepIT {
 
         JsonNode result = run(0, "replay " + schedule + " --binary 3.7");
 
-        assertThat(Path.of(result.get("directory").asText(), "history.jsonl"))
+        assertThat(Path.of(result.get("directory").asString(), "history.jsonl"))
                 .content(StandardCharsets.UTF_8)
                 .containsPattern("\\[\"a\",\\d+]");
     }
@@ -57,7 +57,7 @@ class StoreLockStepIT {
         NeedsEtcd.version("3.7");
         String replay = "replay ../../docs/found/etcd-renewed-after-revocation.schedule --binary 3.7";
 
-        assertThat(run(1, replay + " --repeat 3").get("reason").asText()).startsWith("Keep-alive after revocation");
+        assertThat(run(1, replay + " --repeat 3").get("reason").asString()).startsWith("Keep-alive after revocation");
         run(0, replay + " --set feature-gates=FastLeaseKeepAlive=false");
     }
 
@@ -65,10 +65,10 @@ class StoreLockStepIT {
     void ratisAppliesARetryTwiceOnlyAfterASnapshot() throws IOException {
         Path found = Path.of("../../docs/found/ratis-retry-applied-twice.schedule");
 
-        assertThat(run(1, "replay " + found).get("reason").asText()).startsWith("Write applied twice");
+        assertThat(run(1, "replay " + found).get("reason").asString()).startsWith("Write applied twice");
         String control = run(0, "replay " + schedule(Files.readString(found).replace("compact n1", "")))
                 .get("directory")
-                .asText();
+                .asString();
         assertThat(CommandRun.of("check", control).exit()).isZero();
     }
 
@@ -86,7 +86,7 @@ class StoreLockStepIT {
 
         JsonNode result = run(0, "replay " + schedule(steps));
 
-        assertThat(Files.readAllLines(Path.of(result.get("directory").asText(), "history.jsonl")))
+        assertThat(Files.readAllLines(Path.of(result.get("directory").asString(), "history.jsonl")))
                 .filteredOn(line -> line.contains("\"ok\""))
                 .hasSize(1);
         assertThat(CommandRun.of(
@@ -117,6 +117,6 @@ class StoreLockStepIT {
     private JsonNode run(int exit, String command) throws IOException {
         CommandRun run = CommandRun.of((command + " --json --runs " + directory).split(" "));
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
-        return new ObjectMapper().readTree(run.out());
+        return Json.plainMapper().readTree(run.out());
     }
 }

@@ -2,6 +2,7 @@ package io.schism.kraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.kraft.internal.release.KafkaRelease;
 import java.io.File;
@@ -17,8 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.org.objectweb.asm.ClassReader;
 import shaded.schism.org.objectweb.asm.ClassWriter;
 import shaded.schism.org.objectweb.asm.Opcodes;
@@ -28,6 +27,8 @@ import shaded.schism.org.objectweb.asm.tree.InsnList;
 import shaded.schism.org.objectweb.asm.tree.InsnNode;
 import shaded.schism.org.objectweb.asm.tree.MethodInsnNode;
 import shaded.schism.org.objectweb.asm.tree.VarInsnNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
 
 /** Checks Raft's rules on builds of Kafka that have a seeded bug, and on the release. */
 @Timeout(600)
@@ -80,13 +81,13 @@ class SeededKraftIT {
     private List<String> assertDetected(String rule, String options, Path build) throws IOException {
         List<String> broken = protocolOf(options + " --fail-fast --binary " + build, 1)
                 .path("findings")
-                .findValuesAsText("rule");
+                .findValuesAsString("rule");
         assertThat(broken).contains(rule);
 
         JsonNode control = protocolOf(options, 0);
         assertThat(control.path("findings")).isEmpty();
         assertThat(control.path("cases").path(rule).asLong()).isPositive();
-        assertThat(control.path("notApplicable")).extracting(JsonNode::asText).contains("read-index-current");
+        assertThat(control.path("notApplicable")).extracting(JsonNode::asString).contains("read-index-current");
         return broken;
     }
 
@@ -94,8 +95,8 @@ class SeededKraftIT {
         String command = "test --system kraft --protocol enforce --seed 1 --json --runs " + directory.resolve("runs");
         CommandRun run = CommandRun.of((command + " " + options).split(" "));
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(expectedExit);
-        ObjectMapper json = new ObjectMapper();
-        File verdict = new File(json.readTree(run.out()).get("directory").asText(), "verdict.json");
+        ObjectMapper json = Json.plainMapper();
+        File verdict = new File(json.readTree(run.out()).get("directory").asString(), "verdict.json");
         return json.readTree(verdict).findParent("syncsNotSeen");
     }
 

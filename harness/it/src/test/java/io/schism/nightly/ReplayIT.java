@@ -2,6 +2,7 @@ package io.schism.nightly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.linux.Requires;
 import java.io.IOException;
@@ -10,8 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Replays a real-time run of the etcd on the PATH. Its serializable reads are the seeded bug. */
 @Timeout(600)
@@ -31,7 +31,7 @@ class ReplayIT {
                 1,
                 "test --system etcd --nodes 3 --set read=serializable --set pre-vote=on --rate 100 --time-limit 5s --plan "
                         + plan);
-        String replay = "replay " + original.get("directory").asText();
+        String replay = "replay " + original.get("directory").asString();
 
         JsonNode again = run(1, replay);
         JsonNode fixed = run(0, replay + " --set read=linearizable --repeat 2");
@@ -44,6 +44,6 @@ class ReplayIT {
     private JsonNode run(int exit, String command) throws IOException {
         CommandRun run = CommandRun.of((command + " --json --runs " + directory.resolve("runs")).split(" "));
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
-        return new ObjectMapper().readTree(run.out());
+        return Json.plainMapper().readTree(run.out());
     }
 }

@@ -1,8 +1,8 @@
 package io.schism.base.spi.json;
 
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectReader;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.DeserializationFeature;
+import shaded.schism.tools.jackson.databind.ObjectReader;
 
 /** Recognizes the incomplete last line that a killed writer leaves in a file of JSON objects. */
 public final class TornLine {
@@ -19,7 +19,7 @@ public final class TornLine {
         try {
             JSON.readTree(line);
             return false;
-        } catch (JsonProcessingException incomplete) {
+        } catch (JacksonException incomplete) {
             return true;
         }
     }

@@ -2,12 +2,11 @@ package io.schism.base.spi.json;
 
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Texts;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.JsonGenerator;
 
 /** Writes the values of a history as JSON. Stateless. */
 public final class ValueWriter {
@@ -20,7 +19,7 @@ public final class ValueWriter {
      *
      * @throws IllegalArgumentException if the value or a nested value has another type
      */
-    public static void write(JsonGenerator generator, @Nullable Object value) throws IOException {
+    public static void write(JsonGenerator generator, @Nullable Object value) {
         if (value == null) {
             generator.writeNull();
         } else if (value instanceof Long number) {
@@ -36,7 +35,7 @@ public final class ValueWriter {
         } else if (value instanceof Map<?, ?> map) {
             generator.writeStartObject();
             for (Map.Entry<?, ?> entry : map.entrySet()) {
-                generator.writeFieldName(name(entry.getKey()));
+                generator.writeName(name(entry.getKey()));
                 write(generator, entry.getValue());
             }
             generator.writeEndObject();

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 class OddTextTest {
     private static final List<String> TEXTS =
@@ -18,24 +18,34 @@ class OddTextTest {
             TEXTS.stream().collect(Collectors.toMap(text -> text, text -> text));
 
     @Test
-    void readsBackEveryValueAndKeepsNamesDistinctInARecord() throws IOException {
+    void readsBackEveryValueAndKeepsNamesDistinctInARecord() {
         assertReadsBack(Json.line(BY_ITSELF).getBytes(UTF_8));
         assertReadsBack(Json.indented(Json.mapper().valueToTree(BY_ITSELF)).getBytes(UTF_8));
     }
 
     @Test
-    void readsBackEveryValueAndKeepsNamesDistinctInAHistory() throws IOException {
+    void readsBackEveryValueAndKeepsNamesDistinctInAHistory() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator generator = Json.mapper().createGenerator(bytes)) {
+        try (JsonGenerator generator = JsonStreams.generator(bytes)) {
             ValueWriter.write(generator, BY_ITSELF);
         }
 
         assertReadsBack(bytes.toByteArray());
     }
 
-    private static void assertReadsBack(byte[] json) throws IOException {
+    @Test
+    void escapesBothHalvesOfASurrogatePairInAHistory() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator generator = JsonStreams.generator(bytes)) {
+            ValueWriter.write(generator, "/\ud83d\ude00");
+        }
+
+        assertThat(bytes.toString(UTF_8)).isEqualTo("\"/\\uD83D\\uDE00\"");
+    }
+
+    private static void assertReadsBack(byte[] json) {
         assertThat(Json.mapper().readTree(json))
-                .extracting(value -> value.asText())
+                .extracting(JsonNode::stringValue)
                 .containsExactlyInAnyOrderElementsOf(TEXTS);
     }
 }

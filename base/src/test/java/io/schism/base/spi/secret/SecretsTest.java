@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import shaded.schism.com.fasterxml.jackson.core.io.JsonStringEncoder;
+import shaded.schism.tools.jackson.core.io.JsonStringEncoder;
 
 /** The secrets of a process are never forgotten, so each test has values that no other test of the module uses. */
 class SecretsTest {
@@ -247,6 +247,6 @@ class SecretsTest {
     }
 
     private static String json(String text) {
-        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+        return '"' + new String(JsonStringEncoder.getInstance().quoteAsCharArray(text)) + '"';
     }
 }

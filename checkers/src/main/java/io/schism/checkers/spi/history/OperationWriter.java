@@ -3,10 +3,9 @@ package io.schism.checkers.spi.history;
 import io.schism.base.spi.json.ValueWriter;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
-import java.io.IOException;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
-import shaded.schism.com.fasterxml.jackson.core.SerializableString;
-import shaded.schism.com.fasterxml.jackson.core.io.SerializedString;
+import shaded.schism.tools.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.SerializableString;
+import shaded.schism.tools.jackson.core.io.SerializedString;
 
 /**
  * Serializes an operation as a JSON object with the fields {@code index}, {@code time} (omitted if -1), {@code process}
@@ -33,40 +32,40 @@ public final class OperationWriter {
      *
      * @throws IllegalArgumentException if the key, value or error has an unsupported type, such as Integer
      */
-    public static void write(JsonGenerator generator, Operation operation) throws IOException {
+    public static void write(JsonGenerator generator, Operation operation) {
         generator.writeStartObject();
-        generator.writeFieldName(INDEX);
+        generator.writeName(INDEX);
         generator.writeNumber(operation.index());
         if (operation.time() >= 0) {
-            generator.writeFieldName(TIME);
+            generator.writeName(TIME);
             generator.writeNumber(operation.time());
         }
-        generator.writeFieldName(PROCESS);
+        generator.writeName(PROCESS);
         if (operation.ofClient()) {
             generator.writeNumber(operation.process());
         } else {
             generator.writeString(NEMESIS);
         }
-        generator.writeFieldName(TYPE);
+        generator.writeName(TYPE);
         generator.writeString(operation.type().word());
-        generator.writeFieldName(F);
+        generator.writeName(F);
         generator.writeString(operation.f());
         if (operation.key() != null) {
-            generator.writeFieldName(KEY);
+            generator.writeName(KEY);
             ValueWriter.write(generator, operation.key());
         }
-        generator.writeFieldName(VALUE);
+        generator.writeName(VALUE);
         ValueWriter.write(generator, operation.value());
         if (operation.error() != null) {
-            generator.writeFieldName(ERROR);
+            generator.writeName(ERROR);
             ValueWriter.write(generator, operation.error());
         }
         if (operation.declaredErrorKind() != null) {
-            generator.writeFieldName(ERROR_KIND);
+            generator.writeName(ERROR_KIND);
             generator.writeString(operation.declaredErrorKind().id());
         }
         if (operation.node() != null) {
-            generator.writeFieldName(NODE);
+            generator.writeName(NODE);
             generator.writeString(operation.node());
         }
         generator.writeEndObject();

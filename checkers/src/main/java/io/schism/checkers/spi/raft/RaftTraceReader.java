@@ -1,6 +1,6 @@
 package io.schism.checkers.spi.raft;
 
-import io.schism.base.spi.json.JsonLimits;
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.raft.Dialect;
@@ -38,10 +38,9 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonToken;
 
 /** Reads the JSON lines of {@code docs/reference/raft-trace.md}. */
 public final class RaftTraceReader {
@@ -101,15 +100,12 @@ public final class RaftTraceReader {
         long line = 1;
         try (InputStream in = Files.newInputStream(file);
                 InputStream text = TextFiles.open(in, String.valueOf(file.getFileName()));
-                JsonParser json = JsonFactory.builder()
-                        .streamReadConstraints(new JsonLimits())
-                        .build()
-                        .createParser(text)) {
+                JsonParser json = JsonStreams.parser(text)) {
             for (; json.nextToken() != null; line++) {
                 events.accept(Fields.convert(value(json), RaftTraceReader::event));
             }
-        } catch (IOException | IllegalArgumentException e) {
-            String problem = e instanceof JsonProcessingException syntax ? syntax.getOriginalMessage() : e.getMessage();
+        } catch (IOException | JacksonException | IllegalArgumentException e) {
+            String problem = e instanceof JacksonException syntax ? JsonStreams.problem(syntax) : e.getMessage();
             events.accept(new Gap(0, "line " + line + " of " + file.getFileName() + " cannot be read: " + problem));
         } catch (RuntimeException e) {
             // The nodes may write any trace, and it must not cost their run its verdict.
@@ -205,7 +201,7 @@ public final class RaftTraceReader {
                 fields.names("add"), fields.names("remove"), fields.names("voters"), fields.names("oldVoters"));
     }
 
-    private static Object value(JsonParser json) throws IOException {
+    private static Object value(JsonParser json) {
         return switch (json.currentToken()) {
             case START_OBJECT -> {
                 Map<Object, Object> members = new HashMap<>();
@@ -225,7 +221,7 @@ public final class RaftTraceReader {
             }
             case VALUE_NUMBER_INT -> json.getNumberValue().longValue(); // wraps unsigned 64-bit hashes
             case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
-            default -> json.getText();
+            default -> json.getString();
         };
     }
 

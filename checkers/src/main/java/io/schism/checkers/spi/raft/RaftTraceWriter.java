@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.raft;
 
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Configured;
@@ -20,20 +21,24 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.exc.JacksonIOException;
 
 /** Writes Raft events as the JSON lines of {@code docs/reference/raft-trace.md}. Not thread-safe. */
 public final class RaftTraceWriter implements AutoCloseable {
     private final JsonGenerator json;
 
     /** Creates a writer that buffers its output, and closes the stream when it is closed. */
-    public RaftTraceWriter(OutputStream out) throws IOException {
-        json = new JsonFactory().setRootValueSeparator(null).createGenerator(out);
+    public RaftTraceWriter(OutputStream out) {
+        json = JsonStreams.generator(out);
     }
 
     /** Writes one line, without the fields that are 0, false or empty. */
     public void write(RaftEvent event) throws IOException {
+        output(() -> line(event));
+    }
+
+    private void line(RaftEvent event) {
         json.writeStartObject();
         switch (event) {
             case Sent sent -> {
@@ -43,7 +48,7 @@ public final class RaftTraceWriter implements AutoCloseable {
             case Delivered delivered -> {
                 message("delivered", delivered.message(), delivered.original());
                 if (delivered.sentTime() != delivered.time()) {
-                    json.writeNumberField("sentTime", delivered.sentTime());
+                    json.writeNumberProperty("sentTime", delivered.sentTime());
                 }
             }
             case Written write -> written(write);
@@ -62,8 +67,8 @@ public final class RaftTraceWriter implements AutoCloseable {
             case PowerLost loss -> local("power-lost", loss.member());
             case DataLost loss -> local("data-lost", loss.member());
             case Gap gap -> {
-                json.writeStringField("event", "gap");
-                json.writeStringField("reason", gap.reason());
+                json.writeStringProperty("event", "gap");
+                json.writeStringProperty("reason", gap.reason());
             }
             case Bootstrapped cluster -> bootstrapped(cluster);
         }
@@ -72,24 +77,24 @@ public final class RaftTraceWriter implements AutoCloseable {
         json.writeRaw('\n');
     }
 
-    private void bootstrapped(Bootstrapped cluster) throws IOException {
-        json.writeStringField("event", "bootstrapped");
+    private void bootstrapped(Bootstrapped cluster) {
+        json.writeStringProperty("event", "bootstrapped");
         number("epoch", cluster.epoch());
         names("voters", cluster.voters());
-        json.writeStringField("changes", cluster.quorums().changes().id());
+        json.writeStringProperty("changes", cluster.quorums().changes().id());
         sizes("electionQuorums", cluster.quorums().election());
         sizes("commitQuorums", cluster.quorums().commit());
         if (cluster.dialect().pulls()) {
-            json.writeBooleanField("pulls", true);
+            json.writeBooleanProperty("pulls", true);
         }
         names("inapplicableRules", cluster.dialect().inapplicableRules());
     }
 
-    private void sizes(String field, Map<Integer, Integer> sizes) throws IOException {
+    private void sizes(String field, Map<Integer, Integer> sizes) {
         if (sizes.isEmpty()) {
             return;
         }
-        json.writeArrayFieldStart(field);
+        json.writeArrayPropertyStart(field);
         for (Map.Entry<Integer, Integer> quorum : new TreeMap<>(sizes).entrySet()) {
             json.writeStartObject();
             number("voters", quorum.getKey());
@@ -99,43 +104,43 @@ public final class RaftTraceWriter implements AutoCloseable {
         json.writeEndArray();
     }
 
-    private void message(String event, RaftMessage message, String original) throws IOException {
-        json.writeStringField("event", event);
-        json.writeStringField("type", message.type().id());
-        json.writeStringField("from", message.from());
-        json.writeStringField("to", message.to());
+    private void message(String event, RaftMessage message, String original) {
+        json.writeStringProperty("event", event);
+        json.writeStringProperty("type", message.type().id());
+        json.writeStringProperty("from", message.from());
+        json.writeStringProperty("to", message.to());
         number("term", message.term());
         number("index", message.index());
         number("logTerm", message.logTerm());
         number("commit", message.commit());
         number("request", message.request());
         if (message.rejected()) {
-            json.writeBooleanField("rejected", true);
+            json.writeBooleanProperty("rejected", true);
         }
         entries(message.entries());
         if (!original.isEmpty()) {
-            json.writeStringField("original", original);
+            json.writeStringProperty("original", original);
         }
     }
 
-    private void written(Written write) throws IOException {
+    private void written(Written write) {
         local("written", write.member());
         number("file", write.file());
         entries(write.entries());
         number("snapshot", write.snapshot());
         HardState state = write.state();
         if (state != null) {
-            json.writeNumberField("term", state.term());
-            json.writeStringField("vote", state.vote());
+            json.writeNumberProperty("term", state.term());
+            json.writeStringProperty("vote", state.vote());
             number("commit", state.commit());
         }
     }
 
-    private void entries(List<LogEntry> entries) throws IOException {
+    private void entries(List<LogEntry> entries) {
         if (entries.isEmpty()) {
             return;
         }
-        json.writeArrayFieldStart("entries");
+        json.writeArrayPropertyStart("entries");
         for (LogEntry entry : entries) {
             json.writeStartObject();
             number("term", entry.term());
@@ -143,7 +148,7 @@ public final class RaftTraceWriter implements AutoCloseable {
             number("digest", entry.digest());
             Change change = entry.change();
             if (change != null) {
-                json.writeObjectFieldStart("change");
+                json.writeObjectPropertyStart("change");
                 names("add", change.add());
                 names("remove", change.remove());
                 names("voters", change.voters());
@@ -155,31 +160,39 @@ public final class RaftTraceWriter implements AutoCloseable {
         json.writeEndArray();
     }
 
-    private void local(String event, String member) throws IOException {
-        json.writeStringField("event", event);
-        json.writeStringField("member", member);
+    private void local(String event, String member) {
+        json.writeStringProperty("event", event);
+        json.writeStringProperty("member", member);
     }
 
-    private void names(String field, List<String> names) throws IOException {
+    private void names(String field, List<String> names) {
         if (!names.isEmpty()) {
-            json.writeFieldName(field);
+            json.writeName(field);
             json.writeArray(names.toArray(String[]::new), 0, names.size());
         }
     }
 
-    private void number(String field, long value) throws IOException {
+    private void number(String field, long value) {
         if (value != 0) {
-            json.writeNumberField(field, value);
+            json.writeNumberProperty(field, value);
         }
     }
 
     /** Passes the buffered lines on to the stream. */
     public void flush() throws IOException {
-        json.flush();
+        output(json::flush);
     }
 
     @Override
     public void close() throws IOException {
-        json.close();
+        output(json::close);
+    }
+
+    private static void output(Runnable step) throws IOException {
+        try {
+            step.run();
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -17,8 +18,6 @@ import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +28,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** Tests that each bug of kine and of the gRPC proxy gets its own label, and that similar violations get none. */
 class ServerRecognitionTest {
@@ -181,12 +178,6 @@ class ServerRecognitionTest {
     }
 
     private static Object parse(String json) {
-        try {
-            return new ObjectMapper()
-                    .enable(DeserializationFeature.USE_LONG_FOR_INTS)
-                    .readValue(json, Object.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.mapper().readValue(json, Object.class);
     }
 }

@@ -2,6 +2,7 @@ package io.schism.distribution.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.cli.PublishedSchemas;
 import io.schism.cli.spi.console.ExitCode;
@@ -17,8 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Runs {@code schism test} end to end on Ratis, once for each definite verdict. These runs need only a JDK. */
 @Timeout(600)
@@ -71,10 +71,10 @@ class EndToEndTest {
     /** Asserts that the command, the run directory and {@code schism check} agree. Returns the run directory. */
     private static Path assertVerdict(CommandRun run, ExitCode exit, String verdict) throws IOException {
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit.number());
-        JsonNode outcome = new ObjectMapper().readTree(run.out());
-        assertThat(outcome.get("verdict").asText()).isEqualTo(verdict);
+        JsonNode outcome = Json.plainMapper().readTree(run.out());
+        assertThat(outcome.get("verdict").asString()).isEqualTo(verdict);
         assertThat(outcome.get("seed").asLong()).isEqualTo(7);
-        Path directory = Path.of(outcome.get("directory").asText());
+        Path directory = Path.of(outcome.get("directory").asString());
         PublishedSchemas.assertValidVerdict(directory);
         assertThat(directory.resolve("report.html")).isNotEmptyFile();
 

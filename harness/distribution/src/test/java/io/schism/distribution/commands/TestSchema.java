@@ -1,21 +1,20 @@
 package io.schism.distribution.commands;
 
 import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.json.Json;
 import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.SerializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.SerializationFeature;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Generates the JSON Schema of test files from the declarations of the keys. */
 final class TestSchema {
@@ -50,26 +49,22 @@ final class TestSchema {
                 false,
                 "properties",
                 properties);
-        return new ObjectMapper()
-                        .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-                        .valueToTree(schema)
-                        .toPrettyString()
+        return Json.plainMapper()
+                        .writerWithDefaultPrettyPrinter()
+                        .with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                        .writeValueAsString(schema)
                 + "\n";
     }
 
     /** Returns the schema of a matrix: its own keys, and those that it shares with a test. */
     static String matrix(CommandSpec test) {
-        try {
-            ObjectMapper json = new ObjectMapper();
-            JsonNode ofTest = json.readTree(text(test));
-            ObjectNode schema = json.createObjectNode()
-                    .put("$comment", ofTest.path("$comment").asText());
-            schema.setAll((ObjectNode) json.readTree(ResourceText.read(TestSchema.class, "nightly-own-keys.json")));
-            MatrixOptions.TEST_KEYS.forEach(key -> schema.withObject("/$defs/test/properties")
-                    .set(key.name(), ofTest.path("properties").path(key.name())));
-            return schema.toPrettyString() + "\n";
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        ObjectMapper json = Json.plainMapper();
+        JsonNode ofTest = json.readTree(text(test));
+        ObjectNode schema =
+                json.createObjectNode().put("$comment", ofTest.path("$comment").asString());
+        schema.setAll((ObjectNode) json.readTree(ResourceText.read(TestSchema.class, "nightly-own-keys.json")));
+        MatrixOptions.TEST_KEYS.forEach(key -> schema.withObject("/$defs/test/properties")
+                .set(key.name(), ofTest.path("properties").path(key.name())));
+        return schema.toPrettyString() + "\n";
     }
 }

@@ -29,7 +29,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** The rows that time the commands other than {@code check}. */
 final class CommandRows {
@@ -224,7 +224,7 @@ final class CommandRows {
     }
 
     private static Instant origin(Path run) throws IOException {
-        return Instant.parse(read(run.resolve("run.json")).path("origin").asText());
+        return Instant.parse(read(run.resolve("run.json")).path("origin").asString());
     }
 
     /** Tests the bank of the examples without a cluster, on the libraries of the build. */

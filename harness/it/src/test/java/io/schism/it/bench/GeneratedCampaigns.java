@@ -9,8 +9,8 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.SplittableRandom;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Writes campaigns of 160 runs, from the records of a stored one. One run in five has the same known bug. */
 final class GeneratedCampaigns {
@@ -53,7 +53,7 @@ final class GeneratedCampaigns {
                 .put("reason", "")
                 .put("workaround", "")
                 .remove(List.of("cards", "diagnoses"));
-        String storedSeed = failing.at("/test/seed").asText();
+        String storedSeed = failing.at("/test/seed").asString();
         try (BufferedWriter out = Files.newBufferedWriter(campaign.resolve("campaign.jsonl"))) {
             for (int number = 0; number < RUNS; number++) {
                 ObjectNode run = number == 0 ? canary : number % 5 == 0 ? failing : passing;

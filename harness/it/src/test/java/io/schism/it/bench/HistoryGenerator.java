@@ -11,10 +11,10 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonEncoding;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
-import shaded.schism.com.fasterxml.jackson.databind.SerializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
+import shaded.schism.tools.jackson.core.JsonEncoding;
+import shaded.schism.tools.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.databind.SerializationFeature;
+import shaded.schism.tools.jackson.databind.json.JsonMapper;
 
 /**
  * Writes the history of ten processes that share one simulated object. In an invalid history, the object lies once,
@@ -117,8 +117,9 @@ final class HistoryGenerator {
             clients.add(new Client(process));
         }
         Client first = clients.get(0);
-        try (JsonGenerator json = MAPPER.createGenerator(file.toFile(), JsonEncoding.UTF8)) {
-            json.setRootValueSeparator(null);
+        try (JsonGenerator json =
+                MAPPER.writer().withRootValueSeparator("").createGenerator(file.toFile(), JsonEncoding.UTF8)) {
+
             while (!clients.isEmpty()) {
                 Client client = clients.get(random.nextInt(clients.size()));
                 if (client.request == null && started == operations) {
@@ -164,14 +165,14 @@ final class HistoryGenerator {
             throws IOException {
         nanos += 1 + random.nextInt(200_000);
         json.writeStartObject();
-        json.writeNumberField("time", nanos);
-        json.writeNumberField("process", client.process);
-        json.writeStringField("type", type);
-        json.writeStringField("f", request.f());
+        json.writeNumberProperty("time", nanos);
+        json.writeNumberProperty("process", client.process);
+        json.writeStringProperty("type", type);
+        json.writeStringProperty("f", request.f());
         if (request.key() != null) {
-            json.writePOJOField("key", request.key());
+            json.writePOJOProperty("key", request.key());
         }
-        json.writePOJOField("value", value);
+        json.writePOJOProperty("value", value);
         json.writeEndObject();
         json.writeRaw('\n');
     }

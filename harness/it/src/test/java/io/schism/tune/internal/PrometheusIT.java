@@ -3,6 +3,7 @@ package io.schism.tune.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.linux.Requires;
 import java.io.IOException;
@@ -25,8 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Queries a real Prometheus that scrapes a real etcd cluster through restarts. */
 class PrometheusIT {
@@ -57,7 +58,7 @@ class PrometheusIT {
         int leader =
                 Integer.parseInt(await("etcd_server_is_leader == 1 and on() sum(etcd_server_has_leader offset 1s) == 3")
                         .at("/metric/member")
-                        .asText());
+                        .asString());
 
         processes.get(leader).destroyForcibly().waitFor();
         await("count(etcd_server_leader_changes_seen_total offset 1s > 1) >= 2");
@@ -162,8 +163,8 @@ class PrometheusIT {
         return Await.until(query, Duration.ofMinutes(1), () -> {
             try (InputStream body = uri.toURL().openStream()) {
                 return Optional.ofNullable(
-                        new ObjectMapper().readTree(body).at("/data/result").get(0));
-            } catch (IOException notReady) {
+                        Json.plainMapper().readTree(body).at("/data/result").get(0));
+            } catch (IOException | JacksonException notReady) {
                 return Optional.empty();
             }
         });

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * A line of {@code campaign.jsonl}: one run of a campaign.

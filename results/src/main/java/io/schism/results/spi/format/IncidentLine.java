@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** A line of {@code incidents.jsonl}: an exit, a lost member or a stall that the nemesis did not cause. */
 @JsonTypeInfo(

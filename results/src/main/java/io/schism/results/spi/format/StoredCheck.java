@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
 import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** The result of a checker in {@code verdict.json}. */
 public record StoredCheck(

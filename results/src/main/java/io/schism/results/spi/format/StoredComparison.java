@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** The content of {@code comparison.json}. */
 public record StoredComparison(
@@ -72,10 +72,10 @@ public record StoredComparison(
                         .forEach(key -> basis.putObject(key).put("failed", 0).put("played", 0));
             }
         }
-        String anomaly = finding.path("anomaly").asText();
-        String bug = finding.path("bug").asText();
+        String anomaly = finding.path("anomaly").asString("");
+        String bug = finding.path("bug").asString("");
         String cause = bug.isEmpty() ? anomaly : bug;
-        finding.put("caveat", finding.path("caveat").asText());
+        finding.put("caveat", finding.path("caveat").asString(""));
         ObjectNode needs = finding.putObject("diagnosis")
                 .put("cause", cause)
                 .put("title", cause)

@@ -10,19 +10,20 @@ import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
 import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
-import shaded.schism.com.fasterxml.jackson.core.JsonParseException;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.JsonMappingException;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import shaded.schism.com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import shaded.schism.com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import shaded.schism.com.fasterxml.jackson.databind.introspect.Annotated;
-import shaded.schism.com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import shaded.schism.com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.exc.StreamReadException;
+import shaded.schism.tools.jackson.databind.DatabindException;
+import shaded.schism.tools.jackson.databind.DeserializationFeature;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.cfg.JsonNodeFeature;
+import shaded.schism.tools.jackson.databind.cfg.MapperConfig;
+import shaded.schism.tools.jackson.databind.exc.MismatchedInputException;
+import shaded.schism.tools.jackson.databind.exc.UnrecognizedPropertyException;
+import shaded.schism.tools.jackson.databind.introspect.Annotated;
+import shaded.schism.tools.jackson.databind.introspect.AnnotatedMember;
+import shaded.schism.tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * A versioned JSON format: a record, and the migrations that lead to it. It describes a file, or each line of one.
@@ -126,7 +127,7 @@ public final class StoredFormat<T> {
     public T bind(JsonNode members) {
         try {
             return fromRecord.apply(MAPPER.treeToValue(members, type));
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException(
                     "the value does not have the keys of " + type.getName() + ": " + e.getOriginalMessage(), e);
         }
@@ -136,17 +137,17 @@ public final class StoredFormat<T> {
      * Parses a JSON object of this version or an older one.
      *
      * @throws FormatException if its version is newer, or if a key is unknown or missing
-     * @throws JsonProcessingException if it is malformed
+     * @throws JacksonException if it is malformed
      */
-    public T read(String text) throws JsonProcessingException {
+    public T read(String text) {
         if (!(MAPPER.readTree(text) instanceof ObjectNode object)) {
-            throw new JsonParseException(null, "expected a JSON object");
+            throw new StreamReadException("expected a JSON object");
         }
         JsonNode stated = object.remove(VERSION_KEY);
-        if (stated != null && (!stated.isIntegralNumber() || !stated.canConvertToLong() || stated.asLong() < 1)) {
-            throw new JsonParseException(null, VERSION_KEY + " is not a positive integer");
+        if (stated != null && (!stated.isIntegralNumber() || !stated.canConvertToLong() || stated.longValue() < 1)) {
+            throw new StreamReadException(VERSION_KEY + " is not a positive integer");
         }
-        long found = stated == null ? 1 : stated.asLong();
+        long found = stated == null ? 1 : stated.longValue();
         if (found > version()) {
             throw new FormatException(newer(found, version()));
         }
@@ -169,12 +170,12 @@ public final class StoredFormat<T> {
         }
     }
 
-    private T convert(Object record) throws FormatException {
+    private T convert(Object record) {
         try {
             return fromRecord.apply(record);
         } catch (RuntimeException e) {
-            throw new FormatException("has an invalid value ("
-                    + Texts.blankControls(String.valueOf(e.getMessage()))
+            String problem = e instanceof JacksonException binding ? binding.getOriginalMessage() : e.getMessage();
+            throw new FormatException("has an invalid value (" + Texts.blankControls(String.valueOf(problem))
                     + "); restore the file, or upgrade Schism");
         }
     }
@@ -194,24 +195,24 @@ public final class StoredFormat<T> {
         return '"' + Texts.blankControls(key) + '"';
     }
 
-    private static String key(JsonMappingException failure) {
+    private static String key(DatabindException failure) {
         return failure.getPath().stream()
-                .map(JsonMappingException.Reference::getFieldName)
+                .map(JacksonException.Reference::getPropertyName)
                 .filter(name -> name != null)
                 .collect(Collectors.joining("."));
     }
 
     private static final class RequiredUnlessOmitted extends JacksonAnnotationIntrospector {
         @Override
-        public Boolean hasRequiredMarker(AnnotatedMember member) {
+        public Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
             return !member.hasAnnotation(JsonInclude.class);
         }
 
         @Override
-        public JsonSetter.Value findSetterInfo(Annotated member) {
+        public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated member) {
             return member.getRawType().isPrimitive() && !member.hasAnnotation(JsonInclude.class)
                     ? JsonSetter.Value.forValueNulls(Nulls.FAIL)
-                    : super.findSetterInfo(member);
+                    : super.findSetterInfo(config, member);
         }
     }
 }

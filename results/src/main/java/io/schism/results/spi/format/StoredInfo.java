@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** The content of {@code run.json}. Its version is also that of the files of the run that have none. */
 public record StoredInfo(
@@ -29,7 +29,7 @@ public record StoredInfo(
     private static void amend(ObjectNode info) {
         if (info.has("configuration") && !info.has("resolved")) {
             info.set("resolved", info.remove("configuration"));
-            info.put("launcher", info.path("commandLine").path(0).asText());
+            info.put("launcher", info.path("commandLine").path(0).asString(""));
             info.remove("commandLine");
         }
     }

@@ -2,7 +2,7 @@ package io.schism.results.spi.format;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** The content of {@code verdict.json}. */
 public record StoredVerdict(

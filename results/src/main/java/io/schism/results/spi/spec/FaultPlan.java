@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectReader;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.ObjectReader;
 
 /** The value of {@link TestKey#PLAN}: the faults of a test, or where to find them. Immutable. */
 public sealed interface FaultPlan {
@@ -53,7 +53,7 @@ public sealed interface FaultPlan {
                     FaultPlanType.readLogged(Objects.requireNonNullElse(event, Map.of()), number)
                             .ifPresent(steps::add);
                 }
-            } catch (JsonProcessingException e) {
+            } catch (JacksonException e) {
                 throw new UsageException(
                         file + " is not a fault plan: line " + number
                                 + " is not a JSON object; use a .yaml file or the faults.jsonl of a run",

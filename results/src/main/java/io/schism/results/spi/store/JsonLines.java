@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ObjLongConsumer;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.tools.jackson.core.JacksonException;
 
 /**
  * A JSON Lines file. Each line is flushed to the operating system before {@link #append} or {@link #add} returns.
@@ -114,7 +114,7 @@ public final class JsonLines implements Closeable {
         try (InputStream in = open(file)) {
             in.skipNBytes(offset);
             return Optional.of(format.read(new String(nextLine(in), StandardCharsets.UTF_8)));
-        } catch (IOException rewritten) {
+        } catch (IOException | JacksonException rewritten) {
             return Optional.empty();
         }
     }
@@ -191,7 +191,7 @@ public final class JsonLines implements Closeable {
     private static <T> T parse(Path file, int number, String line, StoredJson.Parser<T> parser) {
         try {
             return parser.parse(line);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException | LinkageError e) {
             throw StoredJson.unparsable(
                     file, " is damaged at line " + number + "; restore the file or remove the line", e);
         }

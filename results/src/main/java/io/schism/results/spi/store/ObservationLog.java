@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.results.spi.format.FormatException;
@@ -9,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.tools.jackson.core.JacksonException;
 
 /** Reads {@code replicas.jsonl}, which has one line per node status response, in arrival order. */
 public final class ObservationLog {
@@ -26,10 +27,10 @@ public final class ObservationLog {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 try {
                     observations.add(RunLines.REPLICAS.parse(line));
-                } catch (JsonProcessingException e) {
+                } catch (JacksonException e) {
                     if (e instanceof FormatException || reader.readLine() != null) {
                         throw new MalformedHistoryException(
-                                file + ", line " + (observations.size() + 1) + ": " + e.getOriginalMessage());
+                                file + ", line " + (observations.size() + 1) + ": " + JsonStreams.problem(e));
                     }
                 }
             }

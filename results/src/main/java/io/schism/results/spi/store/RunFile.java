@@ -14,7 +14,7 @@ import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * A JSON file of a run directory, as the value that the program uses. Immutable.

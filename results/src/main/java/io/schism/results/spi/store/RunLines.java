@@ -13,8 +13,7 @@ import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.Resources;
 import java.nio.file.Path;
 import java.util.List;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * The lines of a JSON Lines file of a run, as the values that the program uses. Immutable.
@@ -65,7 +64,7 @@ public final class RunLines<T> {
         return JsonLines.read(file, format);
     }
 
-    T parse(String line) throws JsonProcessingException {
+    T parse(String line) {
         return format.read(line);
     }
 }

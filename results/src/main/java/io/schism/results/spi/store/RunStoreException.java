@@ -19,7 +19,7 @@ public final class RunStoreException extends RuntimeException {
         super(message);
     }
 
-    RunStoreException(String message, IOException cause) {
+    RunStoreException(String message, Throwable cause) {
         super(message, cause);
     }
 

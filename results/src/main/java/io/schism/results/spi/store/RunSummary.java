@@ -1,16 +1,18 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.run.RunInfo;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.ObjectReadContext;
+import shaded.schism.tools.jackson.core.json.JsonFactory;
 
 /**
  * An entry in a list of runs. Immutable.
@@ -27,7 +29,7 @@ public record RunSummary(
         @Nullable RunInfo info,
         @Nullable Verdict verdict,
         String reason) {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY = JsonStreams.factory().build();
     private static final int VERDICT_VERSION = StoredVerdict.FORMAT.version();
     private static final String DAMAGED_VERDICT = "verdict.json is damaged";
 
@@ -47,12 +49,13 @@ public record RunSummary(
         String reason = "";
         if (Files.isRegularFile(run.verdictFile())) {
             verdict = Verdict.UNKNOWN; // a damaged file must not count as a pass
-            try (JsonParser parser = FACTORY.createParser(run.verdictFile().toFile())) {
+            try (JsonParser parser = FACTORY.createParser(
+                    ObjectReadContext.empty(), run.verdictFile().toFile())) {
                 reason = DAMAGED_VERDICT;
                 parser.nextToken();
-                while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                     String name = parser.currentName();
-                    String value = parser.nextTextValue();
+                    String value = parser.nextStringValue();
                     if (value != null && name.equals("verdict")) {
                         verdict = VerdictFile.verdict(value);
                     }
@@ -66,7 +69,7 @@ public record RunSummary(
                     }
                     parser.skipChildren();
                 }
-            } catch (IOException e) {
+            } catch (JacksonException e) {
                 verdict = Verdict.UNKNOWN;
                 reason = DAMAGED_VERDICT;
             }

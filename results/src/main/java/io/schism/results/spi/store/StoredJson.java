@@ -15,20 +15,20 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonParseException;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationContext;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.JsonDeserializer;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import shaded.schism.com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import shaded.schism.com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
-import shaded.schism.com.fasterxml.jackson.databind.module.SimpleModule;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
-import shaded.schism.com.fasterxml.jackson.databind.util.StdConverter;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.exc.StreamReadException;
+import shaded.schism.tools.jackson.databind.DeserializationContext;
+import shaded.schism.tools.jackson.databind.DeserializationFeature;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.ValueDeserializer;
+import shaded.schism.tools.jackson.databind.annotation.JsonDeserialize;
+import shaded.schism.tools.jackson.databind.annotation.JsonSerialize;
+import shaded.schism.tools.jackson.databind.cfg.JsonNodeFeature;
+import shaded.schism.tools.jackson.databind.exc.InvalidDefinitionException;
+import shaded.schism.tools.jackson.databind.module.SimpleModule;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.util.StdConverter;
 
 /**
  * Extends {@link Json} to what a run stores: operations, verdicts, and files whose failures are a
@@ -36,12 +36,14 @@ import shaded.schism.com.fasterxml.jackson.databind.util.StdConverter;
  */
 public final class StoredJson {
     private static final ObjectMapper MAPPER = Json.mapper()
-            .copy()
+            .rebuild()
             .addMixIn(Operation.class, OperationMembers.class)
-            .registerModule(new SimpleModule().addDeserializer(Verdict.class, new VerdictId()));
-    private static final ObjectMapper EXACT = MAPPER.copy()
+            .addModule(new SimpleModule().addDeserializer(Verdict.class, new VerdictId()))
+            .build();
+    private static final ObjectMapper EXACT = MAPPER.rebuild()
             .disable(DeserializationFeature.USE_LONG_FOR_INTS)
-            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .build();
 
     private StoredJson() {}
 
@@ -70,10 +72,10 @@ public final class StoredJson {
         int process();
     }
 
-    private static final class VerdictId extends JsonDeserializer<Verdict> {
+    private static final class VerdictId extends ValueDeserializer<Verdict> {
         @Override
-        public Verdict deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-            return VerdictFile.verdict(parser.getText());
+        public Verdict deserialize(JsonParser parser, DeserializationContext context) {
+            return VerdictFile.verdict(parser.getString());
         }
     }
 
@@ -111,7 +113,7 @@ public final class StoredJson {
 
     /** Turns the text of a file, or of one of its lines, into a value. */
     interface Parser<T> {
-        T parse(String text) throws JsonProcessingException;
+        T parse(String text);
     }
 
     private static <T> Optional<T> readFile(Path file, Parser<T> parser) {
@@ -120,7 +122,7 @@ public final class StoredJson {
         }
         try {
             return Optional.of(parser.parse(Files.readString(file)));
-        } catch (JsonProcessingException | CharacterCodingException e) {
+        } catch (JacksonException | CharacterCodingException | LinkageError e) {
             throw unparsable(file, " is damaged; restore or remove it", e);
         } catch (IOException e) {
             throw new RunStoreException("cannot read", file, e);
@@ -132,7 +134,7 @@ public final class StoredJson {
      *
      * @param damage follows the file's name in that case
      */
-    static RunStoreException unparsable(Path file, String damage, IOException failure) {
+    static RunStoreException unparsable(Path file, String damage, Throwable failure) {
         if (failure instanceof FormatException refusal) {
             return new RunStoreException(file, refusal);
         }
@@ -158,12 +160,12 @@ public final class StoredJson {
     }
 
     /** Parses a text that must consist of exactly one value. */
-    static <T> T parse(String text, Class<T> type) throws JsonProcessingException {
+    static <T> T parse(String text, Class<T> type) {
         T value = MAPPER.readerFor(type)
                 .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .readValue(text);
         if (value == null) {
-            throw new JsonParseException(null, "expected a value, found null");
+            throw new StreamReadException("expected a value, found null");
         }
         return value;
     }

@@ -28,7 +28,7 @@ class StoredFormatTest {
 
     private static final StoredFormat<Sample> FORMAT = StoredFormat.of(Sample.class)
             .then(sample -> sample.set("name", sample.remove("title")))
-            .then(sample -> sample.put("count", sample.path("name").asText().length()));
+            .then(sample -> sample.put("count", sample.path("name").asString().length()));
 
     @TempDir
     Path directory;

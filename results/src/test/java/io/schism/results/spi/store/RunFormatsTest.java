@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.comparison.ListedFailure;
@@ -27,9 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * Pins the files of a run directory. In {@code version-1}, {@code run} and {@code search} are as Schism wrote them,
@@ -37,7 +38,7 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
  */
 class RunFormatsTest {
     private static final Path STORED = Path.of("src/test/resources/io/schism/results/spi/store/version-1");
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.plainMapper();
 
     /** The keys whose values have keys of their own choice. */
     private static final Set<String> FREE = Set.of(

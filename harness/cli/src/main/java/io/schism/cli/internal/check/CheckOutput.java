@@ -1,6 +1,7 @@
 package io.schism.cli.internal.check;
 
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -16,7 +17,6 @@ import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.RunVerdict;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -28,16 +28,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.JsonGenerator;
 
 /** The output format of {@code schism check}, which reports one file at a time. */
 interface CheckOutput {
     /** Reports the result for a file. */
-    void write(Checked checked) throws IOException;
+    void write(Checked checked);
 
     /** Reports an unreadable file. The message includes the file name, line and column. */
-    void unreadable(Path path, String message) throws IOException;
+    void unreadable(Path path, String message);
 
     /**
      * The result of checking one file.
@@ -152,12 +151,11 @@ interface CheckOutput {
 
     /** Machine-readable output: one single-line JSON object per file. With a baseline, it lists the decisions. */
     record JsonObjects(PrintWriter out, boolean baseline) implements CheckOutput {
-        private static final JsonFactory JSON = new JsonFactory();
 
         @Override
-        public void write(Checked checked) throws IOException {
+        public void write(Checked checked) {
             StringWriter line = new StringWriter();
-            try (JsonGenerator generator = JSON.createGenerator(line)) {
+            try (JsonGenerator generator = JsonStreams.generator(line)) {
                 write(generator, checked);
             }
             out.print(line + "\n");
@@ -165,23 +163,23 @@ interface CheckOutput {
         }
 
         @Override
-        public void unreadable(Path path, String message) throws IOException {
+        public void unreadable(Path path, String message) {
             CheckResult unreadable = CheckResult.unknown("reader", message);
             write(new Checked(
                     path, RunVerdict.of(unreadable), 0, 0, History.of(List.of()), Optional.empty(), List.of()));
         }
 
-        private void write(JsonGenerator generator, Checked checked) throws IOException {
+        private void write(JsonGenerator generator, Checked checked) {
             RunVerdict verdict = checked.verdict();
             CheckResult result = checked.result();
             generator.writeStartObject();
-            generator.writeStringField("path", checked.path().toString());
-            generator.writeStringField("checker", result.checker());
-            generator.writeStringField("verdict", verdict.verdict().id());
-            generator.writeStringField("reason", verdict.reason());
+            generator.writeStringProperty("path", checked.path().toString());
+            generator.writeStringProperty("checker", result.checker());
+            generator.writeStringProperty("verdict", verdict.verdict().id());
+            generator.writeStringProperty("reason", verdict.reason());
             Optional<BugLabel> bug = verdict.label();
             if (bug.isPresent()) {
-                generator.writeStringField(
+                generator.writeStringProperty(
                         bug.get().confirmed() ? "knownBug" : "resembles",
                         bug.get().id());
             }
@@ -191,25 +189,25 @@ interface CheckOutput {
             }
             Optional<String> excused = ProtocolReport.excusedIn(result);
             if (excused.isPresent()) {
-                generator.writeStringField("excused", excused.get());
+                generator.writeStringProperty("excused", excused.get());
             }
-            generator.writeNumberField("millis", Math.round(checked.millis() * 1000) / 1000.0);
-            generator.writeNumberField("operations", checked.operations());
+            generator.writeNumberProperty("millis", Math.round(checked.millis() * 1000) / 1000.0);
+            generator.writeNumberProperty("operations", checked.operations());
             writeArray(generator, "anomalies", anomalies(result));
             writeArray(generator, "not", listed(result, IsolationDetails::not));
             writeArray(generator, "alsoNot", listed(result, IsolationDetails::alsoNot));
             if (!result.notTested().isEmpty()) {
                 writeArray(generator, "notTested", result.notTested());
             }
-            generator.writeFieldName("scope");
+            generator.writeName("scope");
             generator.writeRawValue(Json.line(RunScope.json(result)));
             if (checked.dropped().isPresent()) {
-                generator.writeStringField("dropped", checked.dropped().get());
+                generator.writeStringProperty("dropped", checked.dropped().get());
             }
             if (!checked.notes().isEmpty()) {
                 writeArray(generator, "notes", checked.notes());
             }
-            generator.writeArrayFieldStart("evidence");
+            generator.writeArrayPropertyStart("evidence");
             for (Evidence evidence : result.allEvidence().toList()) {
                 write(generator, evidence);
             }
@@ -217,26 +215,24 @@ interface CheckOutput {
             generator.writeEndObject();
         }
 
-        private static void writeDecisions(JsonGenerator generator, String name, List<Decision> decisions)
-                throws IOException {
-            generator.writeFieldName(name);
+        private static void writeDecisions(JsonGenerator generator, String name, List<Decision> decisions) {
+            generator.writeName(name);
             generator.writeRawValue(Json.line(decisions));
         }
 
-        private static void writeArray(JsonGenerator generator, String name, Collection<String> values)
-                throws IOException {
-            generator.writeArrayFieldStart(name);
+        private static void writeArray(JsonGenerator generator, String name, Collection<String> values) {
+            generator.writeArrayPropertyStart(name);
             for (String value : values) {
                 generator.writeString(value);
             }
             generator.writeEndArray();
         }
 
-        private static void write(JsonGenerator generator, Evidence evidence) throws IOException {
+        private static void write(JsonGenerator generator, Evidence evidence) {
             generator.writeStartObject();
-            generator.writeStringField("title", evidence.anomaly().id());
-            generator.writeStringField("message", evidence.message());
-            generator.writeArrayFieldStart("operations");
+            generator.writeStringProperty("title", evidence.anomaly().id());
+            generator.writeStringProperty("message", evidence.message());
+            generator.writeArrayPropertyStart("operations");
             for (Operation operation : evidence.operations()) {
                 OperationWriter.write(generator, operation);
             }

@@ -2,6 +2,8 @@ package io.schism.cli.internal.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -26,10 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Tests that a history gets the same verdict from a run directory as from a plain file. It simulates every
  * workload with every seeded bug, which is too slow for the default suite. */
@@ -57,7 +57,7 @@ class CheckSourceAgreementIT {
     void agreesOnStoreWithSeededBug(String workload, Bug bug) throws IOException {
         JsonNode result = checkAsRunAndAsFile(workload, recordHistory(workload, bug));
 
-        assertThat(result.get("verdict").asText()).isEqualTo("invalid");
+        assertThat(result.get("verdict").asString()).isEqualTo("invalid");
         assertThat(result.get("anomalies")).isNotEmpty();
     }
 
@@ -80,7 +80,7 @@ class CheckSourceAgreementIT {
         }
         Path history = Files.writeString(directory.resolve("history.jsonl"), lines);
 
-        assertThat(checkAsRunAndAsFile(workload, history).get("verdict").asText())
+        assertThat(checkAsRunAndAsFile(workload, history).get("verdict").asString())
                 .isEqualTo(verdict);
     }
 
@@ -88,8 +88,7 @@ class CheckSourceAgreementIT {
         History history =
                 SimulatedRun.run(Workloads.named(workload), SimulatedRun.options(11), MemoryCluster.with(bug));
         Path file = directory.resolve("history.jsonl");
-        try (JsonGenerator generator =
-                new JsonFactory().createGenerator(Files.newOutputStream(file)).setRootValueSeparator(null)) {
+        try (JsonGenerator generator = JsonStreams.generator(Files.newOutputStream(file))) {
             for (Operation operation : history.operations()) {
                 OperationWriter.write(generator, operation);
                 generator.writeRaw('\n');
@@ -123,7 +122,7 @@ class CheckSourceAgreementIT {
     private static JsonNode json(String... arguments) throws IOException {
         CommandRun run = CommandRun.of(arguments);
         assertThat(run.err()).isEmpty();
-        return new ObjectMapper().readTree(run.out());
+        return Json.plainMapper().readTree(run.out());
     }
 
     static Stream<Arguments> bugs() {

@@ -50,9 +50,10 @@ class OddHistoriesTest {
                         .doesNotContainPattern("^\\s*::|##(vso)?\\[|[\\p{Cc}\\p{Cs}]"));
         assertThat(run.out()).contains("Stale read", "[nonlinearizable]");
         assertThat(Files.readString(page)).contains("Stale read");
-        assertThat(Json.mapper().readTree(json.out()).at("/evidence/0/message").asText())
+        assertThat(Json.mapper().readTree(json.out()).at("/evidence/0/message").asString())
                 .startsWith("Stale read");
-        assertThat(Json.mapper().readTree(json.out()).findValuesAsText("value")).contains(text);
+        assertThat(Json.mapper().readTree(json.out()).findValuesAsString("value"))
+                .contains(text);
     }
 
     @Test

@@ -4,12 +4,10 @@ import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.YamlText;
 import io.schism.base.spi.json.Json;
-import io.schism.base.spi.json.JsonLimits;
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.configuration.Section.Kind;
 import io.schism.core.spi.configuration.Section.Overrides;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,18 +18,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.exc.StreamConstraintsException;
 
 /**
  * Parses YAML and JSON: a server's own file, Compose files, Kubernetes objects, and the values of charts and
  * installers. Not thread-safe.
  */
 final class DocumentParser {
-    private static final JsonFactory JSON =
-            JsonFactory.builder().streamReadConstraints(new JsonLimits()).build();
 
     /** The keys that describe no running server. Compose's {@code x-} keys count where an alias uses them. */
     private static final Pattern SKIPPED = Pattern.compile(
@@ -112,7 +107,7 @@ final class DocumentParser {
             }
             // YAML forbids the tabs that JSON allows.
             List<Object> documents = new ArrayList<>();
-            try (JsonParser values = JSON.createParser(text)) {
+            try (JsonParser values = JsonStreams.parser(text)) {
                 while (values.nextToken() != null) {
                     documents.add(Json.plainMapper().readValue(values, Object.class));
                 }
@@ -122,11 +117,9 @@ final class DocumentParser {
             throw new UsageException("cannot be parsed (" + e.getMessage() + ")", e);
         } catch (StreamConstraintsException e) {
             throw new UsageException("cannot be parsed (" + e.getOriginalMessage() + ")", e);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new UsageException(
                     "is not valid JSON in line " + e.getLocation().getLineNr(), e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.schism.core.spi.engine;
 
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationWriter;
 import java.io.ByteArrayOutputStream;
@@ -10,15 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.JsonGenerator;
 
 /**
  * Writes the history to disk. Each batch has reached the operating system when {@link #append} returns. Not
  * thread-safe.
  */
 final class OperationFile implements Closeable {
-    private final JsonFactory json = new JsonFactory();
+
     private OutputStream file;
     private long bytes;
     private final Bytes lines = new Bytes();
@@ -58,9 +58,9 @@ final class OperationFile implements Closeable {
         return true;
     }
 
-    private void line(Operation operation) throws IOException {
+    private void line(Operation operation) {
         if (generator == null) {
-            generator = json.createGenerator(lines).setRootValueSeparator(null);
+            generator = JsonStreams.generator(lines);
         }
         int start = lines.size();
         try {
@@ -71,7 +71,7 @@ final class OperationFile implements Closeable {
             // file.
             problem =
                     "operation " + operation.index() + " (" + operation.f() + ") cannot be written: " + e.getMessage();
-            generator = json.createGenerator(lines).setRootValueSeparator(null);
+            generator = JsonStreams.generator(lines);
             lines.truncate(start);
             OperationWriter.write(
                     generator,

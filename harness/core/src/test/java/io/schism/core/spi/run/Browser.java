@@ -1,6 +1,7 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.thread.Deadline;
 import java.io.IOException;
 import java.net.URI;
@@ -21,13 +22,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
 
 /** A headless Chromium driven through the DevTools protocol. Not thread-safe. */
 final class Browser implements AutoCloseable, WebSocket.Listener {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.plainMapper();
 
     private final Path profile;
     private final Process process;
@@ -74,8 +76,8 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                 String tabs = http.send(HttpRequest.newBuilder(list).build(), HttpResponse.BodyHandlers.ofString())
                         .body();
                 for (JsonNode tab : JSON.readTree(tabs)) {
-                    if (tab.path("type").asText().equals("page")) {
-                        return URI.create(tab.path("webSocketDebuggerUrl").asText());
+                    if (tab.path("type").asString().equals("page")) {
+                        return URI.create(tab.path("webSocketDebuggerUrl").asString());
                     }
                 }
             }
@@ -103,13 +105,13 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
             if (waiting != null) {
                 waiting.complete(event.path("result"));
             }
-            boolean thrown = event.path("method").asText().equals("Runtime.exceptionThrown");
-            boolean logged = event.at("/params/entry/level").asText().equals("error")
-                    || event.at("/params/type").asText().equals("error");
+            boolean thrown = event.path("method").asString().equals("Runtime.exceptionThrown");
+            boolean logged = event.at("/params/entry/level").asString().equals("error")
+                    || event.at("/params/type").asString().equals("error");
             if (thrown || logged) {
                 consoleErrors.add(text);
             }
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             consoleErrors.add(text);
         }
     }
@@ -118,12 +120,8 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         int number = requestIds.incrementAndGet();
         CompletableFuture<JsonNode> response = new CompletableFuture<>();
         responses.put(number, response);
-        try {
-            String request = JSON.writeValueAsString(Map.of("id", number, "method", method, "params", parameters));
-            socket.sendText(request, true).join();
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
+        String request = JSON.writeValueAsString(Map.of("id", number, "method", method, "params", parameters));
+        socket.sendText(request, true).join();
         return response.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
@@ -172,7 +170,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     /** Waits until an expression is true. */
     void until(String expression) {
         Deadline end = Deadline.after(TIMEOUT);
-        while (!evaluate(expression).asBoolean()) {
+        while (!evaluate(expression).asBoolean(false)) {
             if (end.passed()) {
                 throw new IllegalStateException("never true: " + expression);
             }

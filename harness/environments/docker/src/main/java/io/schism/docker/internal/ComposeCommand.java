@@ -22,11 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
-import shaded.schism.com.fasterxml.jackson.core.JacksonException;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.MissingNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
-import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.MissingNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.dataformat.yaml.YAMLFactory;
+import shaded.schism.tools.jackson.dataformat.yaml.YAMLMapper;
+import shaded.schism.tools.jackson.dataformat.yaml.YAMLSchema;
 
 /** Runs the user's Compose on a project with a new name. Thread-safe. */
 final class ComposeCommand {
@@ -108,9 +110,11 @@ final class ComposeCommand {
     }
 
     /** Returns a file's own YAML, or nothing if only Compose can parse it. */
-    static JsonNode asWritten(Path file) throws IOException {
+    static JsonNode asWritten(Path file) {
         try {
-            return new YAMLMapper().readTree(TextFiles.read(file));
+            return new YAMLMapper(
+                            YAMLFactory.builder().yamlSchema(YAMLSchema.CORE).build())
+                    .readTree(TextFiles.read(file));
         } catch (JacksonException unsupported) {
             return MissingNode.getInstance();
         }
@@ -120,7 +124,7 @@ final class ComposeCommand {
     static void restoreInternal(ObjectNode model, JsonNode written) {
         written.path("networks").forEachEntry((name, network) -> {
             if (network.hasNonNull("internal") && model.path("networks").path(name) instanceof ObjectNode resolved) {
-                resolved.put("internal", resolved.path("internal").asBoolean());
+                resolved.put("internal", resolved.path("internal").asBoolean(false));
             }
         });
     }
@@ -129,7 +133,7 @@ final class ComposeCommand {
         int json = ("\n" + config.output()).indexOf("\n{"); // warnings come first
         return config.exitCode() != 0 || json < 0
                 ? Optional.empty()
-                : Optional.of(Json.plainMapper().readValue(config.output().substring(json), ObjectNode.class));
+                : Optional.of((ObjectNode) Json.tree(config.output().substring(json)));
     }
 
     /**

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Keeps an instance of a Compose file apart from this machine and from other instances. */
 final class ComposeIsolation {
@@ -58,11 +58,11 @@ final class ComposeIsolation {
         }
         service.path("networks").forEachEntry((key, _) -> {
             JsonNode network = model.root().path("networks").path(key);
-            if (network.path("driver").asText().endsWith("vlan")
+            if (network.path("driver").asString("").endsWith("vlan")
                     && !network.path("ipam").isEmpty()) {
                 obstacles.add("is on network " + key + " (whose copy would hide a physical network from this machine)");
             }
-            if (network.path("enable_ipv6").asBoolean()) {
+            if (network.path("enable_ipv6").asBoolean(false)) {
                 obstacles.add("is on network " + key + " with enable_ipv6 (faults do not affect IPv6)");
             }
         });
@@ -84,10 +84,10 @@ final class ComposeIsolation {
                         .valueStream()
                         .map(grant -> model.root()
                                 .path(section)
-                                .path(grant.path("source").asText())
+                                .path(grant.path("source").asString(""))
                                 .path("file"))
-                        .filter(file -> file.isTextual() && !file.asText().equals("/dev/null"))
-                        .forEach(file -> paths.add(new File(file.asText())));
+                        .filter(file -> file.isString() && !file.stringValue().equals("/dev/null"))
+                        .forEach(file -> paths.add(new File(file.stringValue())));
             }
         }
         return paths.stream().distinct().toList();
@@ -169,7 +169,7 @@ final class ComposeIsolation {
     private void isolateContainer(String name, ObjectNode container, ObjectNode project, String helperImage) {
         // A proxy such as Traefik finds its backends by label, and would send real requests to the copy.
         container.remove(List.of("logging", "labels", "label_file", "annotations"));
-        if (!container.path("pull_policy").asText().equals("never")) {
+        if (!container.path("pull_policy").asString("").equals("never")) {
             container.remove("pull_policy"); // pulling an image that the engine has would move its tag
         }
         for (JsonNode bind : ComposeMounts.binds(container)) {
@@ -195,7 +195,7 @@ final class ComposeIsolation {
      * volume only needs an owner, unless its image has supplied one: the service's user, or else the directory's.
      */
     private void prepare(ObjectNode project, String name, File source, String volume, String image) {
-        String user = model.service(name).path("user").asText();
+        String user = model.service(name).path("user").asString("");
         boolean copied = Substitute.of(source) == Substitute.COPY;
         if (!copied && user.matches("[1-9]\\d*(:\\d+)?")) {
             new VolumeJob(project, volume, image, volume, "chown \"$1\" /to", List.of(user)).before(name);

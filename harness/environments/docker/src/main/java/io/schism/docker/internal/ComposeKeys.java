@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * The keys of a Compose file that Schism understands: each stays inside its container, or {@link ComposeIsolation}
@@ -147,7 +147,7 @@ final class ComposeKeys {
     private static Shape text(String regex) {
         Predicate<String> understood = Pattern.compile(regex).asMatchPredicate();
         return (path, value) -> elements(value)
-                .map(element -> element.isValueNode() ? element.asText() : element.toString())
+                .map(element -> element.asString(element.toString()))
                 .filter(understood.negate())
                 .map(text -> path + ": " + text);
     }

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** A Compose file as {@code docker compose config} prints it, with variables, includes and short forms resolved. */
 final class ComposeModel {
@@ -38,11 +38,9 @@ final class ComposeModel {
                 .flatMap(it -> withHooks(it).stream())
                 .toList()) {
             Map<String, String> variables = new HashMap<>();
-            service.path("environment").forEachEntry((name, value) -> variables.put(name, value.asText("")));
+            service.path("environment").forEachEntry((name, value) -> variables.put(name, value.asString("")));
             for (String key : List.of("entrypoint", "command")) {
-                variables.put(
-                        key,
-                        service.path(key).valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")));
+                variables.put(key, String.join(" ", words(service, key)));
             }
             variables.replaceAll((name, value) -> value.replace("$$", "$")); // Compose prints them escaped
             Secrets.watch(variables);
@@ -57,7 +55,7 @@ final class ComposeModel {
     }
 
     private String taggedImage(String name) {
-        return service(name).path("image").asText(name + " has none").replaceFirst(":latest$", "");
+        return service(name).path("image").asString(name + " has none").replaceFirst(":latest$", "");
     }
 
     String json() {
@@ -107,7 +105,7 @@ final class ComposeModel {
                 ? ImageSpec.REPOSITORY_PREFIX + "compose:" + DockerCleanup.name(name) + "-"
                         + Integer.toHexString(
                                 service(name).path("build").toString().hashCode())
-                : service(name).path("image").asText();
+                : service(name).path("image").asString("");
     }
 
     boolean hasOwnNetworks(String name) {
@@ -125,8 +123,8 @@ final class ComposeModel {
     boolean mayBeJob(String name) {
         JsonNode service = service(name);
         return replicas(name) > 0
-                && !service.path("restart").asText().matches("always|unless-stopped")
-                && !service.at("/deploy/restart_policy/condition").asText().equals("any")
+                && !service.path("restart").asString("").matches("always|unless-stopped")
+                && !service.at("/deploy/restart_policy/condition").asString("").equals("any")
                 && declaredPorts(name).isEmpty()
                 && !IDLES.matcher(commandLine(name)).find();
     }
@@ -146,7 +144,7 @@ final class ComposeModel {
 
     /** Returns whether the file says that a service ends by itself. */
     boolean isDeclaredJob(String name) {
-        return service(name).path("restart").asText().equals("no")
+        return service(name).path("restart").asString("").equals("no")
                 || !waitingFor(name, "service_completed_successfully").isEmpty();
     }
 
@@ -157,7 +155,7 @@ final class ComposeModel {
                         .path("depends_on")
                         .path(name)
                         .path("condition")
-                        .asText()
+                        .asString("")
                         .equals(condition))
                 .toList();
     }
@@ -233,7 +231,7 @@ final class ComposeModel {
     /** Returns the client port in {@code x-schism}. */
     OptionalInt clientPort() {
         JsonNode port = root.at("/x-schism/port");
-        return port.isMissingNode() ? OptionalInt.empty() : port("x-schism", port.asText());
+        return port.isMissingNode() ? OptionalInt.empty() : port("x-schism", port.asString(""));
     }
 
     private OptionalInt port(String owner, String text) {
@@ -245,7 +243,7 @@ final class ComposeModel {
 
     /** Returns the container ports that a service publishes, or else exposes, in ascending order. */
     List<Integer> declaredPorts(String name) {
-        List<String> published = service(name).path("ports").findValuesAsText("target");
+        List<String> published = textsBelow(service(name).path("ports"), "target");
         return (published.isEmpty() ? words(service(name), "expose") : published)
                 .stream()
                         .map(port -> port.replace("/tcp", ""))
@@ -270,7 +268,7 @@ final class ComposeModel {
     /** Returns a service's image without its tag, or else what the image is built from. */
     String repository(String name) {
         return service(name).has("image")
-                ? service(name).path("image").asText().replaceFirst("(:[^/@]*)?(@.*)?$", "")
+                ? service(name).path("image").asString("").replaceFirst("(:[^/@]*)?(@.*)?$", "")
                 : service(name).path("build").toString();
     }
 
@@ -290,7 +288,7 @@ final class ComposeModel {
     /** Returns the environment variables that the file gives a service. */
     Map<String, String> variables(String name) {
         Map<String, String> variables = new HashMap<>();
-        service(name).path("environment").forEachEntry((key, value) -> variables.put(key, value.asText("")));
+        service(name).path("environment").forEachEntry((key, value) -> variables.put(key, value.asString("")));
         return variables;
     }
 
@@ -304,17 +302,22 @@ final class ComposeModel {
                         service.hasNonNull("entrypoint") ? words(service, "entrypoint") : null,
                         service.hasNonNull("command") ? words(service, "command") : null,
                         variables(name),
-                        service.path("working_dir").textValue()),
+                        service.path("working_dir").stringValue(null)),
                 namedData());
     }
 
     /** Returns the data directory in {@code x-schism}. */
     Optional<String> namedData() {
-        return Optional.ofNullable(root.at("/x-schism/data").textValue());
+        return Optional.ofNullable(root.at("/x-schism/data").stringValue(null));
     }
 
     static List<String> words(JsonNode parent, String key) {
-        return parent.path(key).valueStream().map(JsonNode::asText).toList();
+        return parent.path(key).valueStream().map(word -> word.asString("")).toList();
+    }
+
+    /** Returns the values that a key has at any depth. A list or a mapping is an empty text. */
+    static List<String> textsBelow(JsonNode parent, String key) {
+        return parent.findValues(key).stream().map(value -> value.asString("")).toList();
     }
 
     /** Returns a service that has {@code links}, which name containers instead of network aliases. */
@@ -332,7 +335,7 @@ final class ComposeModel {
                 .path("env_file")
                 .valueStream()
                 .filter(entry -> entry.path("required").asBoolean(true))
-                .map(entry -> entry.path("path").asText(entry.asText()))
+                .map(entry -> entry.path("path").asString(entry.asString("")))
                 .filter(path -> !new File(path).exists())
                 .toList();
     }

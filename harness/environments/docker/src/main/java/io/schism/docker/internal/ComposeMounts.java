@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** What the services of a Compose file mount, and what takes the place of their writable directories. */
 final class ComposeMounts {
@@ -32,19 +32,17 @@ final class ComposeMounts {
      */
     Optional<String> otherUserOf(String name, String directory, Set<String> nodes, Set<String> jobs) {
         JsonNode lender = model.service(name).at("/volumes_from/0");
-        if (lender.isTextual()) {
-            return Optional.of(lender.asText().split(":", 2)[0]);
+        if (lender.isString()) {
+            return Optional.of(lender.asString("").split(":", 2)[0]);
         }
         for (JsonNode mount : model.service(name).path("volumes")) {
-            Path target = Path.of(mount.path("target").asText());
+            Path target = Path.of(mount.path("target").asString(""));
             if (!mount.has("source") || !Path.of(directory).startsWith(target)) {
                 continue;
             }
             for (String other : model.services()) {
-                boolean mountsIt = model.service(other)
-                        .path("volumes")
-                        .findValuesAsText("source")
-                        .contains(mount.path("source").asText());
+                boolean mountsIt = ComposeModel.textsBelow(model.service(other).path("volumes"), "source")
+                        .contains(mount.path("source").asString(""));
                 boolean separate = other.equals(name) ? model.replicas(name) > 1 : !jobs.contains(other);
                 if (mountsIt && separate && (!nodes.contains(other) || target.equals(Path.of(directory)))) {
                     return Optional.of(other);
@@ -57,12 +55,12 @@ final class ComposeMounts {
     static List<JsonNode> binds(JsonNode service) {
         return service.path("volumes")
                 .valueStream()
-                .filter(mount -> mount.path("type").asText().equals("bind"))
+                .filter(mount -> mount.path("type").asString("").equals("bind"))
                 .toList();
     }
 
     static File source(JsonNode mount) {
-        return new File(mount.path("source").asText());
+        return new File(mount.path("source").asString(""));
     }
 
     /** What a service gets in place of a directory that it mounts writable. */
@@ -116,7 +114,7 @@ final class ComposeMounts {
     List<String> mounts(String name, Substitute substitute) {
         return binds(model.service(name)).stream()
                 .filter(mount -> isReplaced(mount) && Substitute.of(source(mount)) == substitute)
-                .map(mount -> mount.path("target").asText())
+                .map(mount -> mount.path("target").asString(""))
                 .toList();
     }
 
@@ -126,7 +124,7 @@ final class ComposeMounts {
         return binds(model.service(name)).stream()
                 .filter(ComposeMounts::isReplaced)
                 .anyMatch(mount -> {
-                    Path target = Path.of(mount.path("target").asText());
+                    Path target = Path.of(mount.path("target").asString(""));
                     return path.startsWith(target)
                             && Substitute.of(source(mount)) == Substitute.COPY
                             && Substitute.of(new File(
@@ -142,7 +140,7 @@ final class ComposeMounts {
         return binds(model.service(name)).stream()
                 .filter(ComposeMounts::isReplaced)
                 .anyMatch(mount -> {
-                    Path target = Path.of(mount.path("target").asText());
+                    Path target = Path.of(mount.path("target").asString(""));
                     return path.startsWith(target)
                             && new File(source(mount), target.relativize(path).toString()).isFile()
                             && Substitute.of(source(mount)) == Substitute.COPY;
@@ -150,7 +148,7 @@ final class ComposeMounts {
     }
 
     static boolean isReplaced(JsonNode bind) {
-        return !source(bind).isFile() && !bind.path("read_only").asBoolean();
+        return !source(bind).isFile() && !bind.path("read_only").asBoolean(false);
     }
 
     /** Returns the paths that a service mounts and that are named like files, but do not exist. */

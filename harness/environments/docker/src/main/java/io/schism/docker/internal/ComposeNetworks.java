@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.TextNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ArrayNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.StringNode;
 
 /**
  * Gives the copies of external networks the subnets that static addresses need. The real network usually has that
@@ -47,7 +47,7 @@ record ComposeNetworks(ComposeModel model, List<String> notes) {
                     .map(service -> service.path("networks")
                             .path(name)
                             .path("ipv4_address")
-                            .asText())
+                            .asString(""))
                     .filter(ADDRESS.asMatchPredicate())
                     .map(ComposeNetworks::number)
                     .toList();
@@ -55,7 +55,7 @@ record ComposeNetworks(ComposeModel model, List<String> notes) {
                 continue;
             }
             List<Subnet> taken = Stream.concat(
-                            inUse.get().stream(), root.path("networks").findValuesAsText("subnet").stream())
+                            inUse.get().stream(), ComposeModel.textsBelow(root.path("networks"), "subnet").stream())
                     .flatMap(text -> Subnet.parse(text).stream())
                     .toList();
             Subnet wanted = Subnet.around(addresses);
@@ -89,7 +89,7 @@ record ComposeNetworks(ComposeModel model, List<String> notes) {
 
     /** Returns the subnets that a file assigns to its networks. */
     static List<String> subnets(ComposeModel model) {
-        return model.root().path("networks").findValuesAsText("subnet");
+        return ComposeModel.textsBelow(model.root().path("networks"), "subnet");
     }
 
     /** Returns the subnets of the engine's networks and of this machine's interfaces. */
@@ -117,8 +117,8 @@ record ComposeNetworks(ComposeModel model, List<String> notes) {
             for (int i = 0; i < array.size(); i++) {
                 array.set(i, move(array.get(i), from, shift));
             }
-        } else if (node.isTextual()) {
-            return TextNode.valueOf(ADDRESS.matcher(node.asText())
+        } else if (node.isString()) {
+            return StringNode.valueOf(ADDRESS.matcher(node.stringValue())
                     .replaceAll(
                             it -> from.contains(number(it.group())) ? text(number(it.group()) + shift) : it.group()));
         }

@@ -5,9 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ArrayNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Adds Schism's side to an {@linkplain ComposeIsolation#isolated isolated} Compose project. Not thread-safe. */
 final class ComposeOverlay {
@@ -77,9 +77,9 @@ final class ComposeOverlay {
                 .valueStream()
                 .filter(mount -> data.startsWith(target(mount)))
                 .max(Comparator.comparingInt(mount -> target(mount).getNameCount()))
-                .filter(mount -> mount.path("type").asText().equals("volume") && mount.has("source"))
+                .filter(mount -> mount.path("type").asString("").equals("volume") && mount.has("source"))
                 .ifPresent(mount -> {
-                    String volume = mount.path("source").asText();
+                    String volume = mount.path("source").asString("");
                     Path inside = target(mount).relativize(data);
                     // The job that prepares a scratch volume has its name. So may a node, which is no dependency.
                     Stream<String> preparer =
@@ -111,7 +111,7 @@ final class ComposeOverlay {
                                                                     .toString()))
                                             .put(
                                                     "read_only",
-                                                    old.path("read_only").asBoolean())));
+                                                    old.path("read_only").asBoolean(false))));
                 });
         replace(services.withObjectProperty(name), disk);
     }
@@ -120,12 +120,12 @@ final class ComposeOverlay {
         return container
                 .path("volumes")
                 .valueStream()
-                .filter(mount -> mount.path("source").asText().equals(volume))
+                .filter(mount -> mount.path("source").asString("").equals(volume))
                 .toList();
     }
 
     private static Path target(JsonNode mount) {
-        return Path.of(mount.path("target").asText());
+        return Path.of(mount.path("target").asString(""));
     }
 
     /** Returns the new mount. */
@@ -137,7 +137,8 @@ final class ComposeOverlay {
                 .put("source", disk.name())
                 .put("target", disk.target());
         if (service.path("tmpfs") instanceof ArrayNode inMemory) {
-            inMemory.removeIf(mount -> Path.of(mount.asText().split(":", 2)[0]).equals(Path.of(disk.target())));
+            inMemory.removeIf(
+                    mount -> Path.of(mount.asString("").split(":", 2)[0]).equals(Path.of(disk.target())));
         }
         project.withObjectProperty("volumes").putObject(disk.name()).put("external", true);
         return added;

@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Starts an {@linkplain ComposeIsolation#isolated isolated} instance of a Compose file with the user's Compose. */
 final class ComposeProject implements UserContainers {

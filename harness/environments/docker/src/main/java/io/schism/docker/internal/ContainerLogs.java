@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * Reads container logs from the engine. A read that times out, or exceeds {@link InputLimit#PROGRAM_OUTPUT}, returns the
@@ -77,11 +78,11 @@ final class ContainerLogs {
         try {
             JsonNode entry = Json.plainMapper().readTree(line);
             String text = Stream.of("msg", "message", "error")
-                    .map(key -> entry.path(key).asText())
+                    .map(key -> entry.path(key).asString(""))
                     .filter(value -> !value.isEmpty())
                     .collect(Collectors.joining(": "));
             return text.isEmpty() ? line : text;
-        } catch (IOException plainText) {
+        } catch (JacksonException plainText) {
             return line;
         }
     }

@@ -52,7 +52,7 @@ final class ContainerUpdate {
                 .build();
     }
 
-    private static Request post(String path, Map<String, ?> body) throws IOException {
+    private static Request post(String path, Map<String, ?> body) {
         return Request.builder()
                 .method(Request.Method.POST)
                 .path(path)

@@ -3,7 +3,6 @@ package io.schism.docker.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.json.Json;
-import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * Where a container engine listens.
@@ -56,7 +56,7 @@ record EngineAddress(URI host, Optional<Path> certificates, String source) {
         }
         return variable(variables, CONTEXT)
                 .or(() -> read(config.resolve("config.json"))
-                        .map(file -> file.path("currentContext").asText("")))
+                        .map(file -> file.path("currentContext").asString("")))
                 .filter(name -> !name.isEmpty() && !name.equals("default"))
                 .map(name -> ofContext(config.resolve("contexts"), name));
     }
@@ -73,14 +73,14 @@ record EngineAddress(URI host, Optional<Path> certificates, String source) {
                         source + " does not exist in " + contexts + "; choose one that docker context ls shows"))
                 .at("/Endpoints/docker");
         Path tls = contexts.resolve(Path.of("tls", id, "docker"));
-        boolean usesTls = Files.exists(tls) || endpoint.path("SkipTLSVerify").asBoolean();
-        return parse(endpoint.path("Host").asText(""), usesTls ? Optional.of(tls) : Optional.empty(), source);
+        boolean usesTls = Files.exists(tls) || endpoint.path("SkipTLSVerify").asBoolean(false);
+        return parse(endpoint.path("Host").asString(""), usesTls ? Optional.of(tls) : Optional.empty(), source);
     }
 
     private static Optional<JsonNode> read(Path file) {
         try {
             return Files.exists(file) ? Optional.of(Json.plainMapper().readTree(file.toFile())) : Optional.empty();
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new EnvironmentException(
                     "cannot read " + file + ", which may name the container engine; repair it, or set " + HOST, e);
         }

@@ -4,8 +4,8 @@ import io.schism.api.spi.system.ComposeSettings.ServerOption;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ArrayNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Overrides the options with which a service of a Compose model starts its server. */
 final class ServiceOptions {
@@ -28,12 +28,12 @@ final class ServiceOptions {
         Pattern withValue = Pattern.compile(name + "(?:[= ] *([\"']?)[\\w${}:.][\\w${}:.-]*\\1|(?![\\w=-]))");
         boolean found = false;
         for (int i = 0; i < words.size(); i++) {
-            String word = words.get(i).asText();
+            String word = words.get(i).asString("");
             Matcher flag = withValue.matcher(word);
             if (flag.find()) {
                 found = true;
                 words.set(i, flag.replaceAll(Matcher.quoteReplacement("--" + option.flag() + "=" + option.value())));
-                if (word.matches(name) && !words.path(i + 1).asText("-").matches("(?s)(-.*)?")) {
+                if (word.matches(name) && !words.path(i + 1).asString("-").matches("(?s)(-.*)?")) {
                     words.remove(i + 1);
                 }
             }

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * Awaits the jobs of a Compose project. A job is a service that finishes in the trial start, such as one that creates
@@ -53,11 +53,11 @@ final class SetUp {
     static void runOnce(ObjectNode project, Predicate<String> jobs) {
         for (var entry : project.path("services").properties()) {
             if (jobs.test(entry.getKey()) && entry.getValue() instanceof ObjectNode service) {
-                if (service.path("restart").asText().matches("always|unless-stopped")) {
+                if (service.path("restart").asString("").matches("always|unless-stopped")) {
                     service.put("restart", "on-failure");
                 }
                 if (service.at("/deploy/restart_policy") instanceof ObjectNode policy
-                        && policy.path("condition").asText().equals("any")) {
+                        && policy.path("condition").asString("").equals("any")) {
                     policy.put("condition", "on-failure");
                 }
             }

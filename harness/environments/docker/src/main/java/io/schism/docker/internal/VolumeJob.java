@@ -1,7 +1,7 @@
 package io.schism.docker.internal;
 
 import java.util.List;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** A job of Schism's in a Compose project, which prepares a volume at {@code /to} before a service starts. */
 final class VolumeJob {

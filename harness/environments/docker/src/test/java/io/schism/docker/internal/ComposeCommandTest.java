@@ -2,15 +2,15 @@ package io.schism.docker.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 class ComposeCommandTest {
     @Test
@@ -24,7 +24,7 @@ class ComposeCommandTest {
                   variable: {internal: "${CLOSED}"}
                   plain:
                 """);
-        ObjectNode model = new ObjectMapper().readValue("""
+        ObjectNode model = Json.plainMapper().readValue("""
                 {"services": {}, "networks": {"open": {}, "variable": {"internal": true}, "plain": {}}}
                 """, ObjectNode.class);
 

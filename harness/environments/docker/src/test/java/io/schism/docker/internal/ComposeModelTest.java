@@ -3,6 +3,7 @@ package io.schism.docker.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -17,10 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.core.json.JsonReadFeature;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 class ComposeModelTest {
     @TempDir
@@ -105,14 +105,14 @@ class ComposeModelTest {
                 """)).isolated(Map.of(), "helper");
 
         JsonNode hook = isolated.at("/services/a/pre_start/0");
-        assertThat(hook.fieldNames()).toIterable().containsExactly("volumes");
+        assertThat(hook.propertyNames()).containsExactly("volumes");
         assertThat(hook.at("/volumes/0/source")).isEqualTo(isolated.at("/services/a/volumes/0/source"));
-        assertThat(hook.at("/volumes/0/type").asText()).isEqualTo("volume");
+        assertThat(hook.at("/volumes/0/type").asString()).isEqualTo("volume");
         assertThat(hook.at("/volumes/1/read_only").asBoolean()).isTrue();
-        assertThat(hook.at("/volumes/1/bind/selinux").asText()).isEqualTo("z");
+        assertThat(hook.at("/volumes/1/bind/selinux").asString()).isEqualTo("z");
 
         new ComposeOverlay(isolated).mount("a", new UserContainers.DiskVolume("disk", "/data"), Set.of(), Set.of(), "");
-        assertThat(hook.path("volumes").findValuesAsText("source")).contains("disk");
+        assertThat(hook.path("volumes").findValuesAsString("source")).contains("disk");
     }
 
     @ParameterizedTest
@@ -181,7 +181,7 @@ class ComposeModelTest {
                         .contains("cp --archive"))
                 .isEqualTo(expected == ComposeMounts.Substitute.COPY);
         assertThat(new ComposeIsolation(model).isolated(Map.of(), "helper").findParents("source"))
-                .filteredOn(mount -> mount.path("type").asText().equals("bind"))
+                .filteredOn(mount -> mount.path("type").asString().equals("bind"))
                 .hasSize(1)
                 .allMatch(mount -> mount.path("read_only").asBoolean());
     }
@@ -209,9 +209,9 @@ class ComposeModelTest {
                 """)).isolated(Map.of("run", "1"), "helper");
 
         assertThat(isolated.toString()).doesNotContain("production", "external", "ports", "container_name", "absent");
-        assertThat(isolated.at("/services/a/networks/net/aliases/0").asText()).isEqualTo("db");
+        assertThat(isolated.at("/services/a/networks/net/aliases/0").asString()).isEqualTo("db");
         assertThat(isolated.at("/services/a/volumes/1/read_only").asBoolean()).isTrue();
-        assertThat(isolated.findValuesAsText("run"))
+        assertThat(isolated.findValuesAsString("run"))
                 .as("labels of a service, a network and three volumes")
                 .hasSize(5);
     }
@@ -239,9 +239,9 @@ class ComposeModelTest {
     private ComposeModel model(String json) throws IOException {
         return new ComposeModel(
                 Path.of("compose.yaml"),
-                new ObjectMapper()
+                Json.plainMapper()
                         .readerFor(ObjectNode.class)
-                        .with(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES)
+                        .with(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES)
                         .readValue(json.replace("DIR", directory.toString())));
     }
 }

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
-import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.dataformat.yaml.YAMLMapper;
 
 class ComposeNetworksTest {
     private static final String FILE = """

@@ -17,8 +17,8 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.JsonNodeFactory;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 class DeclaredNodesTest {
     private static final List<ServerOption> TIMEOUT = List.of(new ServerOption("timeout", "TIMEOUT", "1"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ClusterIdentity.Member;
 import io.schism.base.InputException;
+import io.schism.base.spi.json.Json;
 import io.schism.docker.internal.TrialStartResult.Connection;
 import io.schism.docker.internal.TrialStartResult.Identity;
 import io.schism.docker.internal.TrialStartResult.Replica;
@@ -25,9 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.core.json.JsonReadFeature;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 class NodeSelectionTest {
     private static final int PORT = 7000;
@@ -344,9 +344,9 @@ class NodeSelectionTest {
     private static ComposeModel model(String json) throws IOException {
         return new ComposeModel(
                 Path.of("compose.yaml"),
-                new ObjectMapper()
+                Json.plainMapper()
                         .readerFor(ObjectNode.class)
-                        .with(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES)
+                        .with(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES)
                         .readValue(json));
     }
 }

@@ -2,14 +2,14 @@ package io.schism.docker.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 class SetUpTest {
     @ParameterizedTest
@@ -32,7 +32,7 @@ class SetUpTest {
 
         SetUp.runOnce(project, "job"::equals);
 
-        assertThat(project.findValuesAsText("restart")).containsExactly("on-failure", "always");
+        assertThat(project.findValuesAsString("restart")).containsExactly("on-failure", "always");
     }
 
     @Test
@@ -47,12 +47,12 @@ class SetUpTest {
                 .mount("node", new UserContainers.DiskVolume("disk", "/data"), Set.of(), Set.of("job"), "helper");
 
         assertThat(project.at("/services/job/volumes")).singleElement().satisfies(mount -> {
-            assertThat(mount.path("source").asText()).isEqualTo("disk");
+            assertThat(mount.path("source").asString()).isEqualTo("disk");
             assertThat(mount.path("read_only").asBoolean()).isTrue();
         });
     }
 
     private static ObjectNode project(String json) throws IOException {
-        return new ObjectMapper().readValue(json, ObjectNode.class);
+        return Json.plainMapper().readValue(json, ObjectNode.class);
     }
 }

@@ -2,6 +2,7 @@ package io.schism.docker.internal;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** Answers requests of the Docker Engine API on the loopback interface, and records them. It ignores filters. */
 public final class StandInEngine implements AutoCloseable {
@@ -89,7 +89,7 @@ public final class StandInEngine implements AutoCloseable {
             requests.add(exchange.getRequestMethod() + " " + path);
             Object body = exchange.getRequestMethod().equals("GET") ? answers.get(path) : List.of();
             int status = error.isPresent() ? 400 : body == null ? 404 : 200;
-            byte[] json = new ObjectMapper()
+            byte[] json = Json.plainMapper()
                     .writeValueAsBytes(status == 200 ? body : Map.of("message", error.orElse("not found")));
             exchange.getResponseHeaders().add("Content-Type", "application/json");
             exchange.sendResponseHeaders(status, json.length);

@@ -82,7 +82,7 @@ class ClassroomIT {
     void keepsAnswersAcrossLanguagesListAndOwnEarlierLink() {
         open("18.html");
         answer("b");
-        String earlier = browser.evaluate("location.hash").asText();
+        String earlier = browser.evaluate("location.hash").asString();
         browser.clickOn("#choice-b");
         assertThat(choices()).isEqualTo("bb");
 
@@ -137,14 +137,14 @@ class ClassroomIT {
     void continuesAfterRestartOnlyOnceBrowserHasNewToken() {
         open("4.html");
         answer("a");
-        URI old = URI.create(browser.evaluate("location.href").asText());
+        URI old = URI.create(browser.evaluate("location.href").asString());
         browser.open(BLANK);
         lessons.close();
         lessons = serve(old.getPort());
 
         browser.open(old);
         assertThat(text("#restarted")).contains("Open the one that it printed");
-        assertThat(browser.evaluate("document.documentElement.outerHTML").asText())
+        assertThat(browser.evaluate("document.documentElement.outerHTML").asString())
                 .doesNotContain(lessons.address().getPath().replace("/", ""), "Two candidates");
 
         open("index.html");
@@ -158,7 +158,7 @@ class ClassroomIT {
         open("2.html#lecture");
         List<String> slides = new ArrayList<>();
         while (!slides.contains("summary")) {
-            String slide = browser.evaluate("currentSlide() ?? ''").asText();
+            String slide = browser.evaluate("currentSlide() ?? ''").asString();
             slides.add(slide);
             assertThat(browser.evaluate("(b => b.scrollHeight - b.clientHeight)($('step').firstChild)")
                             .asInt())
@@ -172,7 +172,7 @@ class ClassroomIT {
         assertThat(slides).containsSubsequence("introduction", "", "open-question", "attempt-0", "", "summary");
 
         awaitPage("3.html");
-        assertThat(browser.evaluate("currentSlide()").asText()).isEqualTo("introduction");
+        assertThat(browser.evaluate("currentSlide()").asString()).isEqualTo("introduction");
         browser.setViewport(390, 720, true);
         browser.clickOn("#slide");
         browser.clickOn("#slide");
@@ -315,6 +315,6 @@ class ClassroomIT {
     private static String text(String selector) {
         return browser.evaluate(
                         "[...document.querySelectorAll('" + selector + "')].map(each => each.textContent).join('')")
-                .asText();
+                .asString();
     }
 }

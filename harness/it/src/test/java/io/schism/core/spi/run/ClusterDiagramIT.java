@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * Renders the cluster diagram in a browser: n3 is partitioned at 4 s, n1 leads from 5 s, and n3 serves a stale read at
@@ -156,7 +156,7 @@ class ClusterDiagramIT {
                 browser.settle();
                 assertThat(browser.evaluate(
                                 "[...document.querySelectorAll('.cluster .strip text')].map(e => e.textContent)"))
-                        .extracting(JsonNode::asText)
+                        .extracting(JsonNode::asString)
                         .containsExactly("add a learner", "delay around n2", "partition n3 | n1,n2");
             }
 
@@ -184,7 +184,7 @@ class ClusterDiagramIT {
 
             browser.evaluate("navigator.clipboard.writeText = async text => { window.copied = text; };"
                     + " document.querySelector('[data-copy]').click()");
-            assertThat(browser.evaluate("window.copied").asText())
+            assertThat(browser.evaluate("window.copied").asString())
                     .startsWith("# Stale read in ratis\n")
                     .contains("At 4.000 s, for 4.00 s: isolate leader n3.");
 
@@ -198,7 +198,7 @@ class ClusterDiagramIT {
             browser.evaluate("location.hash = 'log=nodes/n2/output.log:60'");
             browser.await("document.querySelector('" + CURRENT + "').textContent.includes('nodes/n2/output.log:60,')");
             press(browser, ".log .lines", "ArrowDown");
-            assertThat(browser.evaluate("decodeURIComponent(location.hash)").asText())
+            assertThat(browser.evaluate("decodeURIComponent(location.hash)").asString())
                     .isEqualTo("#log=nodes/n3/output.log:60");
             assertThat(browser.consoleErrors()).isEmpty();
         }
@@ -223,7 +223,7 @@ class ClusterDiagramIT {
 
     private static String text(Browser browser, String selector) {
         return browser.evaluate("document.querySelector('" + selector + "').textContent")
-                .asText();
+                .asString();
     }
 
     private static int count(Browser browser, String selector) {

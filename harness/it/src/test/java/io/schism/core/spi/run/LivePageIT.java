@@ -175,7 +175,7 @@ class LivePageIT {
 
                 browser.clickOn("#live");
                 String release = browser.await("document.querySelector('.held-row button')?.id")
-                        .asText();
+                        .asString();
                 browser.clickOn("#" + release);
                 browser.await("!$('" + release + "')");
                 browser.clickOn("#heal-all");
@@ -311,7 +311,7 @@ class LivePageIT {
                     .isFalse();
             browser.press("ArrowRight");
         }
-        URI moment = URI.create(browser.evaluate("location.href").asText());
+        URI moment = URI.create(browser.evaluate("location.href").asString());
         assertThat(moment.getFragment()).contains("lecture", "step=");
         browser.open(URI.create("about:blank"));
         browser.open(moment);
@@ -381,7 +381,7 @@ class LivePageIT {
     private static String namedEntries(String node) {
         return browser.evaluate(
                         "[...document.querySelectorAll('#log-" + node + " .entry b')].map(b => b.textContent).join('')")
-                .asText();
+                .asString();
     }
 
     /** Clicks something in lock-step, and waits until it has become the step with the given number. */
@@ -392,7 +392,7 @@ class LivePageIT {
     }
 
     private static String remark() {
-        return browser.evaluate("$('remark').textContent").asText();
+        return browser.evaluate("$('remark').textContent").asString();
     }
 
     private static int count(String selector) {
@@ -414,7 +414,7 @@ class LivePageIT {
 
     private static String leaderOtherThan(String node) {
         return browser.await("document.querySelector('[data-role=leader]:not(#node-" + node + ")')?.id.slice(5)")
-                .asText();
+                .asString();
     }
 
     /** Repeats a request until it succeeds, because on a busy machine it may time out. */
@@ -433,12 +433,12 @@ class LivePageIT {
         browser.evaluate(result + ".replaceChildren()");
         browser.clickOn("#" + f + "-" + node);
         return browser.await(result + ".querySelector('.outcome:not(.pending)')?.textContent")
-                .asText();
+                .asString();
     }
 
     private static String text(String id) {
         return browser.await("document.getElementById('" + id + "')?.textContent")
-                .asText();
+                .asString();
     }
 
     private static Verdict linearizability(RunOutcome outcome) {

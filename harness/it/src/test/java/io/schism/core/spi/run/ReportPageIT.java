@@ -73,7 +73,7 @@ class ReportPageIT {
 
         assertThat(browser()
                         .evaluate("document.querySelector('h1').textContent")
-                        .asText())
+                        .asString())
                 .startsWith("register on Apache Ratis 3.");
         assertThat(count("[data-chart] .tick")).as("ticks of the charts").isGreaterThan(5);
         assertThat(count("#viewer .member[data-role=leader]"))
@@ -84,7 +84,7 @@ class ReportPageIT {
                 .isPositive();
         assertThat(browser()
                         .evaluate("page.data.logs.entries.map(entry => entry[6]).join()")
-                        .asText())
+                        .asString())
                 .as("the node's log")
                 .contains("n1: changes role from");
     }

@@ -2,6 +2,7 @@ package io.schism.tune.internal.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.cli.PublishedSchemas;
 import io.schism.linux.Requires;
@@ -22,8 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Checks whole deployments with real servers. */
 class DeploymentCheckIT {
@@ -32,8 +32,7 @@ class DeploymentCheckIT {
 
     @Test
     void theSchemaHasTheKeysOfTheParser() throws IOException {
-        assertThat(PublishedSchemas.DEPLOYMENT.at("/properties").fieldNames())
-                .toIterable()
+        assertThat(PublishedSchemas.DEPLOYMENT.at("/properties").propertyNames())
                 .startsWith(TextFormat.KEY)
                 .filteredOn(key -> !key.equals(TextFormat.KEY))
                 .containsExactlyElementsOf(DeploymentFile.KEYS);
@@ -57,8 +56,8 @@ class DeploymentCheckIT {
                 "--check=100ms/1s",
                 "--budget=60s");
 
-        assertThat(result.path("verdict").asText()).isEqualTo("invalid");
-        assertThat(result.path("reason").asText()).contains("the limit is 800 ms");
+        assertThat(result.path("verdict").asString()).isEqualTo("invalid");
+        assertThat(result.path("reason").asString()).contains("the limit is 800 ms");
         assertThat(result.path("simulatedOnly").asBoolean()).isFalse();
     }
 
@@ -72,7 +71,7 @@ class DeploymentCheckIT {
         JsonNode result = tune(
                 "{rtt: 70ms, disk-delay: 5ms, fsync-spikes: 1s-3s/1h, current: 100ms/1s}", "--confirm", "--budget=60s");
 
-        assertThat(result.path("decision").asText()).isNotEqualTo("keep");
+        assertThat(result.path("decision").asString()).isNotEqualTo("keep");
         assertThat(result.at("/measured/0/pausesWithElection").asInt()).isPositive();
     }
 
@@ -108,7 +107,7 @@ class DeploymentCheckIT {
                 "--check=heartbeat=" + advice.path("heartbeatMs").asInt() + "ms,election-timeout="
                         + advice.path("electionTimeoutMs").asInt() + "ms");
 
-        assertThat(check.path("verdict").asText())
+        assertThat(check.path("verdict").asString())
                 .as("%s: %s", yaml, check.path("reason"))
                 .isIn("valid", "unknown");
         assertThat(check.path("measured"))
@@ -123,6 +122,6 @@ class DeploymentCheckIT {
                 Stream.concat(Stream.of("tune", file.toString(), "--json", "--runs=" + runs), Stream.of(options))
                         .toArray(String[]::new));
         assertThat(run.exit()).as(run.err()).isLessThanOrEqualTo(2);
-        return new ObjectMapper().readTree(run.out());
+        return Json.plainMapper().readTree(run.out());
     }
 }

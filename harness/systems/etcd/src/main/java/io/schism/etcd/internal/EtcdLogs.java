@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.tools.jackson.core.JacksonException;
 
 /** Parses the JSON lines that etcd logs through zap. */
 final class EtcdLogs {
@@ -28,7 +28,7 @@ final class EtcdLogs {
         Map<String, @Nullable Object> fields;
         try {
             fields = line.startsWith("{") ? Json.object(line) : Map.of();
-        } catch (JsonProcessingException truncated) {
+        } catch (JacksonException truncated) {
             fields = Map.of();
         }
         if (!(fields.get("msg") instanceof String summary)) {

@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * The zone of each node, and the round-trip times between zones. Immutable.
@@ -126,12 +126,12 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
                     + ") must have exactly the keys zones and rtt, as in {zones: [a, a, b], rtt: {a: {b: 70ms}}}");
         }
         List<String> zones = new ArrayList<>();
-        root.path("zones").forEach(zone -> zones.add(zone.asText()));
+        root.path("zones").forEach(zone -> zones.add(zone.asString("")));
         Map<Set<String>, Duration> times = new HashMap<>();
         for (Map.Entry<String, JsonNode> from : root.path("rtt").properties()) {
             for (Map.Entry<String, JsonNode> to : from.getValue().properties()) {
                 times.merge(
-                        pair(from.getKey(), to.getKey()), duration(to.getValue().asText()), Grid::max);
+                        pair(from.getKey(), to.getKey()), duration(to.getValue().asString("")), Grid::max);
             }
         }
         return new Topology(zones, times);

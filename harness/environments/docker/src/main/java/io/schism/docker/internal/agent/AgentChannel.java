@@ -1,5 +1,6 @@
 package io.schism.docker.internal.agent;
 
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.LimitExceededException;
 import io.schism.base.spi.thread.DaemonThread;
@@ -35,13 +36,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationContext;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
-import shaded.schism.com.fasterxml.jackson.databind.module.SimpleModule;
-import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
-import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.cfg.DateTimeFeature;
+import shaded.schism.tools.jackson.databind.module.SimpleModule;
+import shaded.schism.tools.jackson.databind.node.ArrayNode;
 
 /**
  * One end of the connection between the harness and the {@link Agent}. Each end serves one interface, whose values
@@ -160,7 +159,7 @@ public final class AgentChannel {
     private static Frame invoke(Map<String, Method> methods, Object service, Frame frame) {
         try {
             JsonNode request = JSON.readTree(frame.payload);
-            Method method = Objects.requireNonNull(methods.get(request.path(0).asText()), "unknown method");
+            Method method = Objects.requireNonNull(methods.get(request.path(0).asString("")), "unknown method");
             Object[] values = new Object[method.getParameterCount()];
             for (int i = 0; i < values.length; i++) {
                 values[i] =
@@ -169,7 +168,7 @@ public final class AgentChannel {
             return new Frame(Kind.RETURNED, frame.call, JSON.writeValueAsBytes(method.invoke(service, values)));
         } catch (InvocationTargetException e) {
             return failure(frame.call, e.getTargetException());
-        } catch (IOException | IllegalAccessException | RuntimeException | LinkageError e) {
+        } catch (IllegalAccessException | RuntimeException | LinkageError e) {
             return failure(frame.call, e);
         }
     }
@@ -214,18 +213,15 @@ public final class AgentChannel {
     }
 
     private static ObjectMapper mapper() {
-        SimpleModule values = new SimpleModule()
-                .addSerializer(Duration.class, ToStringSerializer.instance)
-                .addDeserializer(Duration.class, new FromStringDeserializer<Duration>(Duration.class) {
-                    @Override
-                    protected Duration _deserialize(String text, DeserializationContext context) {
-                        return Duration.parse(text);
-                    }
-                });
+        SimpleModule values = new SimpleModule();
         for (Class<?> sealed : List.of(LinkImpairment.class, DiskImpairment.class)) {
             values.setMixInAnnotation(sealed, Named.class).registerSubtypes(sealed.getPermittedSubclasses());
         }
-        return new ObjectMapper().registerModule(values);
+        return Json.plainMapper()
+                .rebuild()
+                .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+                .addModule(values)
+                .build();
     }
 
     /** Selects among the registered subtypes only, so the other end cannot name a class. */

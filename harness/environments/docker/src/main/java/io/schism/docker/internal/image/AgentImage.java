@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
 
 /** Defines the image of the {@link Agent}: the helper image, and a layer of jars that suits any architecture. */
 public final class AgentImage {

@@ -193,10 +193,8 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
     @Override
     public Optional<RaftEvent.Configured> configuration(Node node, long time) throws IOException {
         byte[] request = new GatewayCall("maintenance/status", "").encode(logins.knownToken(Logins.ROOT));
-        long applied = Json.plainMapper()
-                .readTree(ask(node, "client", request))
-                .path("raftAppliedIndex")
-                .asLong();
+        long applied =
+                Json.tree(ask(node, "client", request)).path("raftAppliedIndex").asLong(0);
         return MemberLists.configured(time, node, applied, memberList(node));
     }
 

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.io.netty.handler.codec.http.HttpMethod;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * A request to etcd's JSON gateway, which lock-step uses because a gRPC client has threads and timers. Each element of
@@ -97,14 +97,13 @@ record GatewayCall(String path, String body) {
      */
     static Response response(boolean ok, String body) throws IOException {
         if (!ok) {
-            String message = body.startsWith("{")
-                    ? Json.plainMapper().readTree(body).path("message").asText()
-                    : body;
+            String message =
+                    body.startsWith("{") ? Json.tree(body).path("message").asString("") : body;
             return new Response(Optional.of(message.strip()), List.of());
         }
         List<JsonNode> keys = new ArrayList<>();
-        Json.plainMapper().readTree(body).path("kvs").forEach(keys::add);
-        keys.sort(Comparator.comparingLong(key -> key.path("mod_revision").asLong()));
+        Json.tree(body).path("kvs").forEach(keys::add);
+        keys.sort(Comparator.comparingLong(key -> key.path("mod_revision").asLong(0)));
         List<Long> elements = new ArrayList<>();
         for (JsonNode key : keys) {
             String name = new String(key.path("key").binaryValue(), StandardCharsets.US_ASCII);

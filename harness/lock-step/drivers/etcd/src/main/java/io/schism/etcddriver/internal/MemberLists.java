@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Decodes the member lists that etcd serves on its peer port in lock-step, where a peer URL names its node. */
 final class MemberLists {
@@ -27,7 +27,7 @@ final class MemberLists {
 
     static Set<Node> membersIn(String list) throws IOException {
         Set<Node> members = new TreeSet<>();
-        for (JsonNode member : Json.plainMapper().readTree(list)) {
+        for (JsonNode member : Json.tree(list)) {
             nodeIn(member.path("peerURLs").toString()).ifPresent(members::add);
         }
         return members;
@@ -36,10 +36,10 @@ final class MemberLists {
     /** Returns the {@code --initial-cluster} of a joining member, which must also list the members without a node. */
     static String initialCluster(String list) throws IOException {
         List<String> entries = new ArrayList<>();
-        for (JsonNode member : Json.plainMapper().readTree(list)) {
+        for (JsonNode member : Json.tree(list)) {
             JsonNode urls = member.path("peerURLs");
             String name = nodeIn(urls.toString()).map(Node::name).orElse("spare" + entries.size());
-            urls.forEach(url -> entries.add(name + "=" + url.asText()));
+            urls.forEach(url -> entries.add(name + "=" + url.asString("")));
         }
         return entries.stream().sorted().collect(Collectors.joining(","));
     }
@@ -48,8 +48,8 @@ final class MemberLists {
     static Optional<RaftEvent.Configured> configured(long time, Node node, long applied, String list)
             throws IOException {
         List<String> names = new ArrayList<>();
-        for (JsonNode member : Json.plainMapper().readTree(list)) {
-            if (!member.path("isLearner").asBoolean()) {
+        for (JsonNode member : Json.tree(list)) {
+            if (!member.path("isLearner").asBoolean(false)) {
                 nodeIn(member.path("peerURLs").toString()).ifPresent(voter -> names.add(voter.name()));
             }
         }

@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 import shaded.schism.com.google.protobuf.ByteString;
 import shaded.schism.com.google.protobuf.Descriptors.Descriptor;
 import shaded.schism.com.google.protobuf.Descriptors.FieldDescriptor;
 import shaded.schism.com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import shaded.schism.com.google.protobuf.DynamicMessage;
 import shaded.schism.com.google.protobuf.Message;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.JsonNodeFactory;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts the messages of one cluster from and to the JSON of {@link io.schism.lockstep.spi.api.SteppedApi}. Fields that the
@@ -88,16 +88,16 @@ final class MessageText {
     }
 
     private Object parse(FieldDescriptor field, JsonNode value, JsonNode owner) {
-        String text = value.asText();
+        String text = value.asString("");
         Object parsed = switch (field.getJavaType()) {
-            case BOOLEAN -> value.isBoolean() ? value.asBoolean() : null;
-            case INT -> value.isInt() ? value.asInt() : null;
-            case FLOAT -> value.isNumber() ? value.floatValue() : null;
-            case DOUBLE -> value.isNumber() ? value.doubleValue() : null;
+            case BOOLEAN -> value.isBoolean() ? value.booleanValue() : null;
+            case INT -> value.isInt() ? value.intValue() : null;
+            case FLOAT -> value.isNumber() ? value.numberValue().floatValue() : null;
+            case DOUBLE -> value.isNumber() ? value.numberValue().doubleValue() : null;
             case LONG -> number(value).orElse(null);
-            case STRING -> value.isTextual() ? text(field, text, owner) : null;
+            case STRING -> value.isString() ? text(field, text, owner) : null;
             case BYTE_STRING ->
-                value.isTextual()
+                value.isString()
                         ? ByteString.copyFrom(
                                 ALIAS_IN_KEY.matcher(text).replaceAll(id -> Long.toHexString(idOf(id.group()))),
                                 StandardCharsets.ISO_8859_1)
@@ -118,12 +118,12 @@ final class MessageText {
 
     private Optional<Long> number(JsonNode value) {
         if (value.isIntegralNumber() && value.canConvertToLong()) {
-            written.add(value.asLong());
-            return Optional.of(value.asLong());
-        } else if (ALIAS.matcher(value.asText()).matches()) {
-            return Optional.of(idOf(value.asText()));
+            written.add(value.longValue());
+            return Optional.of(value.longValue());
+        } else if (ALIAS.matcher(value.asString("")).matches()) {
+            return Optional.of(idOf(value.asString("")));
         }
-        return node(value.asText()).map(memberIds::applyAsLong);
+        return node(value.asString("")).map(memberIds::applyAsLong);
     }
 
     /** An alias whose origin has been removed from the schedule stands for an ID that nothing has. */
@@ -146,7 +146,7 @@ final class MessageText {
         }
         Node node = node(text)
                 .orElseThrow(() -> new UsageException(field.getName() + " takes no URL; name a node, such as n4"));
-        return owner.path("ID").asText().equals(text) ? EtcdDriver.peerUrl(node) : "unix://spare-" + node + ":1";
+        return owner.path("ID").asString("").equals(text) ? EtcdDriver.peerUrl(node) : "unix://spare-" + node + ":1";
     }
 
     /** Converts a response. */
@@ -197,13 +197,13 @@ final class MessageText {
             case MESSAGE -> format((Message) value);
             case LONG -> name((Long) value);
             case BYTE_STRING ->
-                JSON.textNode(ID_IN_KEY
+                JSON.stringNode(ID_IN_KEY
                         .matcher(((ByteString) value).toString(StandardCharsets.ISO_8859_1))
                         .replaceAll(hex -> {
                             JsonNode name = name(Long.parseLong(hex.group(), 16));
-                            return ALIAS.matcher(name.asText()).matches() ? name.asText() : hex.group();
+                            return ALIAS.matcher(name.asString("")).matches() ? name.asString("") : hex.group();
                         }));
-            case STRING, ENUM -> JSON.textNode(URL.matcher(value.toString()).replaceAll("$1"));
+            case STRING, ENUM -> JSON.stringNode(URL.matcher(value.toString()).replaceAll("$1"));
             case BOOLEAN, INT, FLOAT, DOUBLE -> Json.plainMapper().valueToTree(value);
         };
     }
@@ -214,12 +214,12 @@ final class MessageText {
         }
         for (Node node : NODES) {
             if (memberIds.applyAsLong(node) == number) {
-                return JSON.textNode(node.name());
+                return JSON.stringNode(node.name());
             }
         }
         if (!chosen.contains(number)) {
             chosen.add(number);
         }
-        return JSON.textNode("id" + (chosen.indexOf(number) + 1));
+        return JSON.stringNode("id" + (chosen.indexOf(number) + 1));
     }
 }

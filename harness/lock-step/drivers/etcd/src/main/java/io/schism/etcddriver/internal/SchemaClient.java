@@ -6,10 +6,10 @@ import io.schism.lockstep.spi.api.SteppedApi;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.function.Supplier;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 import shaded.schism.com.google.protobuf.Descriptors.MethodDescriptor;
 import shaded.schism.com.google.protobuf.DynamicMessage;
 import shaded.schism.io.grpc.Status;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Calls any method of a {@link GrpcSchema}. Not thread-safe. */
 record SchemaClient(Supplier<GrpcSchema> schema, MessageText text, Logins logins) implements SteppedApi {
@@ -56,7 +56,7 @@ record SchemaClient(Supplier<GrpcSchema> schema, MessageText text, Logins logins
     private static String laneOf(ObjectNode item) {
         return item.properties().stream()
                 .filter(field -> field.getKey().matches("(?i)(.*_)?id"))
-                .map(field -> field.getValue().asText())
+                .map(field -> field.getValue().asString(""))
                 .findFirst()
                 .orElse("");
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * The calls of an episode to the server's own API, and their replies. No checker knows what a call should return: its
@@ -58,7 +58,7 @@ public final class ApiCalls {
 
     /** Sends a request on the open stream of its method and user, or else in a new call. */
     void send(SteppedApi api, Node node, ApiSchema.Method method, ApiCall call) throws IOException {
-        call.request().forEach(value -> mentioned.add(value.asText()));
+        call.request().forEach(value -> mentioned.add(value.asString("")));
         Optional<Exchange> stream = openAt(node).stream()
                 .filter(open -> method.streamsRequests() && open.method.equals(method) && open.user.equals(call.user()))
                 .findFirst();

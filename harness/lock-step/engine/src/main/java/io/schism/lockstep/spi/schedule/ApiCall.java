@@ -5,10 +5,10 @@ import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.DeserializationFeature;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a {@code call} step sends, such as <code>KV/Put as=u1 {"key":"a"}</code>. See {@link
@@ -41,7 +41,7 @@ public record ApiCall(String method, String user, ObjectNode request) {
                     .reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .readTree(text.group(3));
             return new ApiCall(text.group(1), text.group(2) == null ? "" : text.group(2), (ObjectNode) request);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new UsageException(hint, e);
         }
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * What the clients of one build have received. It leaves out the requests within the setup and within steps that adapt
@@ -62,8 +62,8 @@ final class Responses {
         private static void addDiffering(String path, JsonNode one, JsonNode other, Set<String> paths) {
             if (one.isObject() && other.isObject()) {
                 Set<String> names = new LinkedHashSet<>();
-                one.fieldNames().forEachRemaining(names::add);
-                other.fieldNames().forEachRemaining(names::add);
+                names.addAll(one.propertyNames());
+                names.addAll(other.propertyNames());
                 for (String name : names) {
                     addDiffering(path.isEmpty() ? name : path + "." + name, one.path(name), other.path(name), paths);
                 }

@@ -3,6 +3,7 @@ package io.schism.explore.internal.run;
 import io.schism.api.application.Application;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
@@ -59,9 +60,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 import shaded.schism.org.apache.commons.io.function.IORunnable;
+import shaded.schism.tools.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.core.exc.JacksonIOException;
 
 /** The run directory of a search or a replay. It holds the files of one episode. Not thread-safe. */
 final class LockStepRun {
@@ -353,12 +354,14 @@ final class LockStepRun {
     }
 
     private void store(Episode episode) throws IOException {
-        try (JsonGenerator lines = new JsonFactory().createGenerator(Files.newOutputStream(directory.historyFile()))) {
-            lines.setRootValueSeparator(null);
+        try (JsonGenerator lines = JsonStreams.generator(Files.newOutputStream(directory.historyFile()))) {
+
             for (Operation operation : episode.history().operations()) {
                 OperationWriter.write(lines, operation);
                 lines.writeRaw('\n');
             }
+        } catch (JacksonIOException e) {
+            throw e.getCause();
         }
         try (RoleLog roles = RoleLog.create(directory.rolesFile())) {
             episode.roles().forEach(change -> roles.append(change.node(), change.time(), change.role(), change.term()));

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** What the calls of one program have created, so that later calls can refer to it. Not thread-safe. */
 final class ApiMemory {
@@ -31,9 +31,9 @@ final class ApiMemory {
     }
 
     void succeeded(Method method, JsonNode request, JsonNode response) {
-        revision = Math.max(revision, response.path("header").path("revision").asLong());
+        revision = Math.max(revision, response.path("header").path("revision").asLong(0));
         if (method.name().contains("Compact")) {
-            oldestRevision = Math.max(oldestRevision, request.path("revision").asLong());
+            oldestRevision = Math.max(oldestRevision, request.path("revision").asLong(0));
         }
         Map<String, JsonNode> values = new HashMap<>();
         collect(method, method.request(), request, values);
@@ -47,7 +47,7 @@ final class ApiMemory {
                 }
             }
             if (values.values().stream()
-                    .noneMatch(value -> value.isTextual() && value.asText().equals(administrator))) {
+                    .noneMatch(value -> value.isString() && value.stringValue().equals(administrator))) {
                 facts.add(new Fact(method, values));
             }
         }
@@ -65,12 +65,12 @@ final class ApiMemory {
         facts.removeIf(fact -> !values.isEmpty()
                 && values.entrySet().stream()
                         .allMatch(value ->
-                                has(fact, value.getKey(), value.getValue().asText())));
+                                has(fact, value.getKey(), value.getValue().asString(""))));
     }
 
     private static boolean has(Fact fact, String topic, String text) {
         JsonNode value = fact.values().get(topic);
-        return value != null && value.asText().equals(text);
+        return value != null && value.asString("").equals(text);
     }
 
     private void collect(Method method, String type, JsonNode message, Map<String, JsonNode> values) {
@@ -80,7 +80,7 @@ final class ApiMemory {
             if (value.isObject()) {
                 collect(method, field.message(), value, values);
             } else if (value.isValueNode()
-                    && !value.asText().matches("0?")
+                    && !value.asString("").matches("0?")
                     && (NAMES.contains(topic) || methods.creator(topic).isPresent())) {
                 values.putIfAbsent(topic, value);
             }

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.JsonNodeFactory;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * Calls a few services of the server's own API. Between the calls it disrupts the cluster, and then reads the state
@@ -173,7 +173,7 @@ final class ApiProgram extends Policy {
         }
         String user = authentication
                 .map(ApiServers.Authentication::user)
-                .filter(name -> memory.values("user").contains(JsonNodeFactory.instance.textNode(name)))
+                .filter(name -> memory.values("user").contains(JsonNodeFactory.instance.stringNode(name)))
                 .filter(name -> chance(restricted.contains(ApiMethods.service(method)) ? asUser / 6 : asUser))
                 .orElse("");
         ObjectNode request = repeated.map(ApiCall::request)
@@ -229,7 +229,7 @@ final class ApiProgram extends Policy {
         }
         memory.succeeded(method, call.request(), reply.message());
         for (Field field : methods.schema().fields(method.request())) {
-            String opposite = "DE" + call.request().path(field.name()).asText();
+            String opposite = "DE" + call.request().path(field.name()).asString("");
             if (field.constants().contains(opposite)) {
                 reversals.add(
                         new ApiCall(method.name(), "", call.request().deepCopy().put(field.name(), opposite)));

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ArrayNode;
+import shaded.schism.tools.jackson.databind.node.JsonNodeFactory;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * Draws the requests of one program. A field gets a value from an earlier call, or from a small pool for its name, or
@@ -106,7 +106,7 @@ final class SchemaRequests {
                         topic,
                         field.type() == ApiSchema.Type.NUMBER
                                 ? JSON.numberNode(chance(0.3) ? 0 : 1000 + serial)
-                                : JSON.textNode(topic + serial));
+                                : JSON.stringNode(topic + serial));
             }
         }
         return message(method, method.request(), given, 0);
@@ -125,7 +125,7 @@ final class SchemaRequests {
             } else if (topic.equals("name") || methods.creator(topic).isPresent()) {
                 List<JsonNode> known = memory.values(topic);
                 requests = known.subList(Math.max(0, known.size() - 2), known.size()).stream()
-                        .map(value -> request.deepCopy().<ObjectNode>set(field.name(), value))
+                        .map(value -> request.deepCopy().set(field.name(), value))
                         .toList();
             }
         }
@@ -174,7 +174,7 @@ final class SchemaRequests {
             }
         }
         if (message.has("range_end") && !given.containsKey("rangeend")) {
-            String key = message.path("key").asText("a");
+            String key = message.path("key").asString("a");
             message.put("range_end", anyOf(List.of(UNBOUNDED, key + "0", key + "0", "e")));
         }
         return message;
@@ -190,9 +190,9 @@ final class SchemaRequests {
         }
         return switch (field.type()) {
             case BOOLEAN -> Optional.of(JSON.booleanNode(true));
-            case ENUM -> Optional.of(JSON.textNode(anyOf(field.constants())));
+            case ENUM -> Optional.of(JSON.stringNode(anyOf(field.constants())));
             case NUMBER -> Optional.of(number(topic));
-            case TEXT, BYTES -> Optional.of(JSON.textNode(text(topic)));
+            case TEXT, BYTES -> Optional.of(JSON.stringNode(text(topic)));
             case MESSAGE ->
                 depth > MAX_DEPTH ? Optional.empty() : Optional.of(message(method, field.message(), given, depth + 1));
         };
@@ -200,7 +200,7 @@ final class SchemaRequests {
 
     private JsonNode number(String topic) {
         if (topic.matches("(member|target)id")) {
-            return JSON.textNode(ClusterShape.node(1 + random.nextInt(nodes)).name());
+            return JSON.stringNode(ClusterShape.node(1 + random.nextInt(nodes)).name());
         } else if (topic.endsWith("ttl")) {
             return JSON.numberNode(anyOf(List.of(1, 5, 60, 600, 9000, 9000)));
         } else if (topic.matches(".*rev(ision)?")) {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.JsonNodeFactory;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Uses an API that no system has, because the rules must hold for methods that Schism has never seen. */
 class SchemaRequestsTest {
@@ -64,7 +64,7 @@ class SchemaRequestsTest {
 
         assertThat(requests.firstNeededFor(SEND)).isEqualTo(SEND);
         assertThat(draws(SEND))
-                .allMatch(request -> request.path("queue").asText().equals("q"));
+                .allMatch(request -> request.path("queue").asString().equals("q"));
         assertThat(draws(DELETE)).containsOnly(named("q"));
         assertThat(draws(ADD)).doesNotHaveDuplicates().doesNotContain(named("q"));
     }
@@ -88,7 +88,7 @@ class SchemaRequestsTest {
             assertThat(drawn).anyMatch(request -> request.has(field)).anyMatch(request -> !request.has(field));
         }
         assertThat(drawn.toString()).doesNotContain("relay_host", "spool_file");
-        assertThat(drawn.stream().flatMap(request -> request.findValuesAsText("reply_url").stream()))
+        assertThat(drawn.stream().flatMap(request -> request.findValuesAsString("reply_url").stream()))
                 .allMatch(url -> url.matches("n[7-9]"));
     }
 }

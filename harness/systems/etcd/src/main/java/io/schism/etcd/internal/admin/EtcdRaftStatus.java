@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * A member's Raft state from {@code /debug/vars}. The fields are consistent with each other, because the Raft goroutine
@@ -37,18 +37,18 @@ record EtcdRaftStatus(long term, long vote, boolean isLeader, long lead, long co
     }
 
     private static Optional<EtcdRaftStatus> read(JsonNode status) {
-        if (!status.path("term").isNumber() || !status.path("commit").isNumber()) {
+        if (!status.path("term").canConvertToLong() || !status.path("commit").canConvertToLong()) {
             return Optional.empty();
         }
         return Optional.of(new EtcdRaftStatus(
                 status.path("term").longValue(),
                 id(status, "vote"),
-                status.path("raftState").asText().equals("StateLeader"),
+                status.path("raftState").asString("").equals("StateLeader"),
                 id(status, "lead"),
                 status.path("commit").longValue()));
     }
 
     private static long id(JsonNode status, String name) {
-        return Long.parseUnsignedLong(status.path(name).asText(), HEXADECIMAL);
+        return Long.parseUnsignedLong(status.path(name).asString(""), HEXADECIMAL);
     }
 }

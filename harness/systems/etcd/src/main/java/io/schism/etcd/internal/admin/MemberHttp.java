@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Reads what a member serves over HTTP on its client port, which needs no user. */
 public final class MemberHttp {
@@ -47,7 +47,7 @@ public final class MemberHttp {
                     InputLimit.RESPONSE_TIME,
                     what,
                     () -> BoundedInput.text(connection.getInputStream(), InputLimit.RESPONSE_SIZE, what));
-            return Optional.of(Json.plainMapper().readTree(body));
+            return Optional.of(Json.tree(body));
         } catch (IOException | URISyntaxException e) {
             return Optional.empty();
         }

@@ -156,7 +156,7 @@ public final class EtcdEndpoints implements AutoCloseable {
                         address,
                         tls.map(context -> ((JdkSslContext) context).context().getSocketFactory()),
                         TIMEOUT)
-                .map(versions -> versions.path("etcdserver").asText());
+                .map(versions -> versions.path("etcdserver").asString(""));
     }
 
     private <T> Optional<T> query(InetSocketAddress address, Duration timeout, Function<PinnedChannel, T> request) {

@@ -1,12 +1,12 @@
 package io.schism.maelstrom.internal.bus;
 
-import io.schism.base.spi.json.JsonLimits;
-import java.io.IOException;
+import io.schism.base.spi.json.JsonStreams;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonToken;
-import shaded.schism.com.fasterxml.jackson.core.io.JsonStringEncoder;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.exc.StreamReadException;
+import shaded.schism.tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * A message in flight.
@@ -19,8 +19,6 @@ import shaded.schism.com.fasterxml.jackson.core.io.JsonStringEncoder;
  * @param sent the send time, from {@link System#nanoTime()}
  */
 public record Envelope(long id, String origin, String src, String dest, String body, long sent) {
-    private static final JsonFactory JSON =
-            JsonFactory.builder().streamReadConstraints(new JsonLimits()).build();
 
     /** Returns the JSON line to write to the recipient's standard input, without the newline. */
     public String line() {
@@ -39,7 +37,7 @@ public record Envelope(long id, String origin, String src, String dest, String b
     }
 
     private static String escapeAndQuote(String name) {
-        return "\"" + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\"";
+        return "\"" + new String(JsonStringEncoder.getInstance().quoteAsCharArray(name)) + "\"";
     }
 
     /**
@@ -59,24 +57,24 @@ public record Envelope(long id, String origin, String src, String dest, String b
     /**
      * Parses a line of node output. The body is validated but not deserialized, since most messages are only forwarded.
      *
-     * @throws IOException if the line is not exactly one JSON object
+     * @throws JacksonException if the line is not exactly one JSON object
      */
-    static ParsedLine parse(String line) throws IOException {
-        try (JsonParser parser = JSON.createParser(line)) {
+    static ParsedLine parse(String line) {
+        try (JsonParser parser = JsonStreams.parser(line)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("not a JSON object");
+                throw new StreamReadException(parser, "not a JSON object");
             }
             String src = null;
             String dest = null;
             String body = null;
             String unknownKey = null;
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 JsonToken value = parser.nextToken();
                 int begin = (int) parser.currentTokenLocation().getCharOffset();
                 switch (name) {
-                    case "src" -> src = value == JsonToken.VALUE_STRING ? parser.getText() : null;
-                    case "dest" -> dest = value == JsonToken.VALUE_STRING ? parser.getText() : null;
+                    case "src" -> src = value == JsonToken.VALUE_STRING ? parser.getString() : null;
+                    case "dest" -> dest = value == JsonToken.VALUE_STRING ? parser.getString() : null;
                     case "id" -> parser.skipChildren();
                     case "body" -> {
                         parser.skipChildren();
@@ -90,7 +88,7 @@ public record Envelope(long id, String origin, String src, String dest, String b
                 }
             }
             if (parser.nextToken() != null) {
-                throw new IOException("more than one JSON object");
+                throw new StreamReadException(parser, "more than one JSON object");
             }
             return new ParsedLine(src, dest, body, unknownKey);
         }

@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.exc.StreamConstraintsException;
 
 /**
  * Routes all messages of one run. Addresses follow Maelstrom: nodes are {@code n0}, {@code n1}, …, clients are
@@ -373,7 +374,7 @@ public final class MessageBus implements AutoCloseable {
                     node + " sent a message in which " + exceeded.getOriginalMessage() + ": "
                             + ProtocolViolations.excerpt(line));
             return;
-        } catch (IOException stray) {
+        } catch (JacksonException stray) {
             boolean looksLikeJson = line.strip().startsWith("{");
             violations.add(
                     node,

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * A client of one node. Requests have a timeout and are never retried. Not thread-safe, except that any thread may call
@@ -41,12 +41,12 @@ public final class NodeClient implements AutoCloseable {
     public record NodeResponse(String node, ObjectNode body) {
         /** Returns whether the response has this type. */
         public boolean is(String type) {
-            return body.path("type").asText().equals(type);
+            return body.path("type").asString("").equals(type);
         }
 
         /** Returns the error code, or -1 if this is not an error or has no code. */
         public int error() {
-            return body.path("type").asText().equals("error")
+            return body.path("type").asString("").equals("error")
                     ? body.path("code").asInt(-1)
                     : -1;
         }
@@ -67,11 +67,11 @@ public final class NodeClient implements AutoCloseable {
          * {@code success}.
          */
         public Outcome outcome(boolean readOnly, Function<NodeResponse, Outcome> success) {
-            if (!body.path("type").asText().equals("error")) {
+            if (!body.path("type").asString("").equals("error")) {
                 return success.apply(this);
             }
             String message = "error " + error() + ": "
-                    + ProtocolViolations.excerpt(body.path("text").asText("no text"));
+                    + ProtocolViolations.excerpt(body.path("text").asString("no text"));
             if (ErrorCodes.UNAVAILABLE.contains(error())) {
                 return Outcome.refused(ErrorKind.UNAVAILABLE, "unavailable: " + message);
             }
@@ -129,7 +129,7 @@ public final class NodeClient implements AutoCloseable {
         Requester.Reply reply = requester.call(node, type, fields, timeout).orElseThrow(() -> timedOut(type));
         bus.recordResponse(node, type);
         ObjectNode body = reply.body();
-        boolean error = body.path("type").asText().equals("error");
+        boolean error = body.path("type").asString("").equals("error");
         if (error) {
             warnIfUnintended(type, new NodeResponse(reply.node(), body));
             return new NodeResponse(reply.node(), body);
@@ -179,7 +179,7 @@ public final class NodeClient implements AutoCloseable {
 
     /** Warns about errors that are probably unintended: missing codes, crashes and unsupported request types. */
     private void warnIfUnintended(String type, NodeResponse response) {
-        String text = ProtocolViolations.excerpt(response.body().path("text").asText("no text"));
+        String text = ProtocolViolations.excerpt(response.body().path("text").asString("no text"));
         if (!response.body().path("code").isIntegralNumber()) {
             bus.violations()
                     .add(

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import shaded.schism.tools.jackson.core.JacksonException;
 
 /** Splits a node's standard output into messages. One thread reads; any may call {@link #unterminatedMessage}. */
 final class NodeOutput {
@@ -42,7 +43,7 @@ final class NodeOutput {
         String line = lines.unfinished();
         try {
             return line.isEmpty() || Envelope.parse(line).body() == null ? Optional.empty() : Optional.of(line);
-        } catch (IOException half) {
+        } catch (JacksonException half) {
             return Optional.empty();
         }
     }

@@ -107,8 +107,9 @@ public final class NodeStreams implements MessageBus.Recipient {
             pendingRequestType = type;
             Duration timeout = type.equals("init") ? INIT_TIMEOUT : HANDSHAKE_TIMEOUT;
             Optional<Requester.Reply> reply = bus.harnessClient().call(name, type, request.getValue(), timeout);
-            String responseType =
-                    reply.map(response -> response.body().path("type").asText()).orElse("");
+            String responseType = reply.map(
+                            response -> response.body().path("type").asString(""))
+                    .orElse("");
             if (!responseType.equals(type + "_ok")) {
                 if (process.isAlive()) {
                     fatalError = handshakeError(type, reply, timeout);

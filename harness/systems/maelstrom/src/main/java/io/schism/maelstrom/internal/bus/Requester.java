@@ -10,9 +10,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Sends requests and matches responses by {@code in_reply_to}. A response may come from any node. Thread-safe. */
 final class Requester implements MessageBus.Recipient, AutoCloseable {
@@ -103,33 +102,27 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
         if (!bus.tryDeliver(message)) {
             return;
         }
-        try {
-            ObjectNode body = (ObjectNode) JSON.readTree(message.body());
-            if (!body.path("in_reply_to").isIntegralNumber()) {
-                String type = body.path("type").asText();
-                // Programs that gossip to every known address also send requests to clients. Such a request is only a
-                // warning, unlike a response without in_reply_to.
-                boolean response = type.endsWith("_ok") || type.equals("error");
-                bus.violations()
-                        .add(
-                                message.origin(),
-                                "no in_reply_to",
-                                response ? ProtocolViolations.Severity.ERROR : ProtocolViolations.Severity.WARNING,
-                                message.origin() + (response ? " responded to" : " sent a message to")
-                                        + " a client without \"in_reply_to\": "
-                                        + ProtocolViolations.excerpt(message.body())
-                                        + "; it must be the \"msg_id\" of the request");
-                return;
-            }
-            // Ignore late and duplicate responses.
-            CompletableFuture<Reply> future =
-                    pending.get(body.path("in_reply_to").longValue());
-            if (future != null) {
-                future.complete(new Reply(message.origin(), body));
-            }
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException(
-                    "cannot parse a body that was already validated: " + message.body(), impossible);
+        ObjectNode body = (ObjectNode) JSON.readTree(message.body());
+        if (!body.path("in_reply_to").isIntegralNumber()) {
+            String type = body.path("type").asString("");
+            // Programs that gossip to every known address also send requests to clients. Such a request is only a
+            // warning, unlike a response without in_reply_to.
+            boolean response = type.endsWith("_ok") || type.equals("error");
+            bus.violations()
+                    .add(
+                            message.origin(),
+                            "no in_reply_to",
+                            response ? ProtocolViolations.Severity.ERROR : ProtocolViolations.Severity.WARNING,
+                            message.origin() + (response ? " responded to" : " sent a message to")
+                                    + " a client without \"in_reply_to\": "
+                                    + ProtocolViolations.excerpt(message.body())
+                                    + "; it must be the \"msg_id\" of the request");
+            return;
+        }
+        // Ignore late and duplicate responses.
+        CompletableFuture<Reply> future = pending.get(body.path("in_reply_to").longValue(-1));
+        if (future != null) {
+            future.complete(new Reply(message.origin(), body));
         }
     }
 

@@ -3,8 +3,8 @@ package io.schism.maelstrom.internal.bus;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * The expected shape of a response body. Immutable.
@@ -53,7 +53,7 @@ public record ResponseSchema(String type, Map<String, FieldType> fields) {
 
     /** Describes how the body differs from this schema, or returns empty if it matches. */
     public Optional<String> validate(ObjectNode body) {
-        String actualType = body.path("type").asText();
+        String actualType = body.path("type").asString(body.path("type").toString());
         if (!actualType.equals(type)) {
             return Optional.of(
                     "\"type\" must be \"" + type + "\", not \"" + ProtocolViolations.excerpt(actualType) + "\"");
@@ -73,7 +73,7 @@ public record ResponseSchema(String type, Map<String, FieldType> fields) {
 
     /** Returns the first field of the body that this schema does not define, if any. */
     Optional<String> unknownField(ObjectNode body) {
-        for (String name : (Iterable<String>) body::fieldNames) {
+        for (String name : body.propertyNames()) {
             if (!fields.containsKey(name)
                     && !name.equals("type")
                     && !name.equals("msg_id")

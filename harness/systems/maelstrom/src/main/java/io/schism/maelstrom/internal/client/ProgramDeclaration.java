@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * A client program's response to {@code describe}, which is optional and needs no cluster.
@@ -59,10 +59,10 @@ record ProgramDeclaration(Guarantees guarantees, Optional<String> failure) {
         for (JsonNode workload : workloads) {
             JsonNode name = workload.path("name");
             JsonNode consistency = workload.path("consistency");
-            require(name.isTextual() && workload.size() == (consistency.isTextual() ? 2 : 1));
-            guarantees = consistency.isTextual()
-                    ? guarantees.and(name.asText(), consistency.asText())
-                    : guarantees.and(name.asText());
+            require(name.isString() && workload.size() == (consistency.isString() ? 2 : 1));
+            guarantees = consistency.isString()
+                    ? guarantees.and(name.stringValue(), consistency.stringValue())
+                    : guarantees.and(name.stringValue());
         }
         return guarantees;
     }

@@ -6,8 +6,8 @@ import io.schism.maelstrom.internal.bus.ResponseSchema;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * A request to a client program.
@@ -88,7 +88,7 @@ record ProgramRequest(ObjectNode body, String workload) {
     }
 
     String type() {
-        return body.path("type").asText();
+        return body.path("type").asString("");
     }
 
     ResponseSchema schema() {

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.DeserializationFeature;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** A well-formed response of a client program. */
 sealed interface ProgramResponse {
@@ -71,10 +71,10 @@ sealed interface ProgramResponse {
                             .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                             .readTree(line)
                     instanceof ObjectNode body) {
-                require(body.path("in_reply_to").asLong() == messageId, "\"in_reply_to\" must be " + messageId);
-                return body.path("type").asText().equals("error") ? error(body, request) : success(body, request);
+                require(body.path("in_reply_to").asLong(0) == messageId, "\"in_reply_to\" must be " + messageId);
+                return body.path("type").asString("").equals("error") ? error(body, request) : success(body, request);
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             // Reported below, like any other line that is not an object.
         } catch (ProgramException e) {
             problem = String.valueOf(e.getMessage());
@@ -90,14 +90,16 @@ sealed interface ProgramResponse {
             case "read" -> read(body.path("value"), request);
             case "txn" -> new Completed(reads(request, body.path("txn")));
             case "generate" ->
-                new Completed(body.path("id").isTextual() ? body.path("id").asText() : integer(body.path("id")));
+                new Completed(body.path("id").isString() ? body.path("id").stringValue() : integer(body.path("id")));
             case "acquire" -> new Completed(integer(body.path("token")));
             case ProgramRequest.DESCRIBE -> new Completed(body.path("workloads"));
             case "init" -> new Completed(optionalRequests(body.path("supports")));
             case ProgramRequest.LEADER -> {
                 require(body.path("is_leader").isBoolean(), "\"is_leader\" must be true or false");
                 yield new Completed(
-                        body.path("is_leader").asBoolean() ? body.path("term").asLong() : null);
+                        body.path("is_leader").booleanValue()
+                                ? body.path("term").asLong(0)
+                                : null);
             }
             default -> new Completed(true);
         };
@@ -105,7 +107,7 @@ sealed interface ProgramResponse {
 
     private static List<String> optionalRequests(JsonNode supports) throws ProgramException {
         List<String> types = new ArrayList<>();
-        supports.forEach(type -> types.add(type.asText()));
+        supports.forEach(type -> types.add(type.asString("")));
         require(
                 (supports.isMissingNode() || supports.isArray())
                         && List.of(ProgramRequest.SETUP, ProgramRequest.LEADER).containsAll(types),
@@ -124,7 +126,7 @@ sealed interface ProgramResponse {
         }
         String message = "error " + code + ": "
                 + ProtocolViolations.excerpt(
-                        Secrets.maskProgramMessage(body.path("text").asText("no text")));
+                        Secrets.maskProgramMessage(body.path("text").asString("no text")));
         if (!ErrorCodes.DEFINITE.contains(code)) {
             return new Indeterminate(
                     code == ErrorCodes.TIMEOUT ? StoreException.Kind.TIMEOUT : StoreException.Kind.OTHER, message);
@@ -136,7 +138,7 @@ sealed interface ProgramResponse {
         if (request.type().equals("cas") && (missing || code == ErrorCodes.PRECONDITION_FAILED)) {
             return new Completed(false);
         }
-        if (body.path("not_leader").asBoolean()) {
+        if (body.path("not_leader").asBoolean(false)) {
             return new Rejected(NotAppliedException.notLeader(message), true);
         }
         // An aborted compare-and-set says nothing about the value, so it must not be a failed precondition.
@@ -183,7 +185,7 @@ sealed interface ProgramResponse {
                             && step.path(0).equals(expected.path(0))
                             && step.path(1).equals(expected.path(1)),
                     hint);
-            reads.add(step.path(0).asText().equals("r") ? value(step.path(2), request) : List.of());
+            reads.add(step.path(0).asString("").equals("r") ? value(step.path(2), request) : List.of());
         }
         return reads;
     }

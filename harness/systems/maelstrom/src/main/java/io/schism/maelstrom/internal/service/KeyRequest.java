@@ -3,9 +3,9 @@ package io.schism.maelstrom.internal.service;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.NullNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.NullNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * A read, write or compare-and-set request to a key-value service.
@@ -31,7 +31,7 @@ record KeyRequest(JsonNode key, ObjectNode body) {
      * libraries omit null fields.
      */
     static Optional<KeyRequest> of(ObjectNode body) {
-        return TYPES.contains(body.path("type").asText())
+        return TYPES.contains(body.path("type").asString(""))
                 ? Optional.of(new KeyRequest(fieldOrNull(body, "key"), body))
                 : Optional.empty();
     }
@@ -43,7 +43,7 @@ record KeyRequest(JsonNode key, ObjectNode body) {
 
     /** Applies the request to the key's current value, which is null if the key does not exist. */
     Effect applyTo(@Nullable JsonNode value) {
-        return switch (body.path("type").asText()) {
+        return switch (body.path("type").asString("")) {
             case "write" -> new Effect(Services.of("write_ok"), fieldOrNull(body, "value"));
             case "read" ->
                 value == null
@@ -54,7 +54,7 @@ record KeyRequest(JsonNode key, ObjectNode body) {
     }
 
     private Effect compareAndSet(@Nullable JsonNode value) {
-        if (value == null && !body.path("create_if_not_exists").asBoolean()) {
+        if (value == null && !body.path("create_if_not_exists").asBoolean(false)) {
             return keyNotFound();
         }
         JsonNode from = fieldOrNull(body, "from");

@@ -3,8 +3,8 @@ package io.schism.maelstrom.internal.service;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** The {@code lin-kv} service: a single map that processes one request at a time. */
 final class LinearizableStore implements Services.Service {

@@ -9,9 +9,8 @@ import io.schism.maelstrom.internal.bus.ProtocolViolations.Severity;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * Maelstrom's built-in services: three key-value stores and a timestamp oracle. Nodes send them messages as they would
@@ -46,13 +45,7 @@ public final class Services {
         if (!bus.tryDeliver(message)) {
             return;
         }
-        ObjectNode request;
-        try {
-            request = (ObjectNode) JSON.readTree(message.body());
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException(
-                    "cannot parse a body that was already validated: " + message.body(), impossible);
-        }
+        ObjectNode request = (ObjectNode) JSON.readTree(message.body());
         Optional<ObjectNode> respond = service.respond(message.src(), request);
         if (respond.isEmpty()) {
             bus.violations()
@@ -90,7 +83,7 @@ public final class Services {
 
         @Override
         public Optional<ObjectNode> respond(String client, ObjectNode request) {
-            return request.path("type").asText().equals("ts")
+            return request.path("type").asString("").equals("ts")
                     ? Optional.of(of("ts_ok").put("ts", next++))
                     : Optional.empty();
         }

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ArrayNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** The body of a message between nodes, or a log entry in one, read with a vocabulary. Nesting does not matter. */
 final class PeerBody {
@@ -76,13 +76,13 @@ final class PeerBody {
     }
 
     String type() {
-        return json.path("type").asText();
+        return json.path("type").asString("");
     }
 
     /** Returns the value of a field that the vocabulary does not cover, as text; empty if it is missing. */
     String text(String normalizedName) {
         JsonNode value = fields.get(normalizedName);
-        return value == null ? "" : value.asText();
+        return value == null ? "" : value.asString("");
     }
 
     private Optional<JsonNode> find(List<String> names, Predicate<JsonNode> fits) {
@@ -94,7 +94,12 @@ final class PeerBody {
     }
 
     Optional<Long> number(MappingKey key) {
-        return find(vocabulary.names(key), JsonNode::isNumber).map(JsonNode::asLong);
+        return find(vocabulary.names(key), JsonNode::isNumber).map(PeerBody::wrapped);
+    }
+
+    /** Returns the low 64 bits of a number, so that an unsigned index that has wrapped around below 0 is -1. */
+    static long wrapped(JsonNode number) {
+        return number.numberValue().longValue();
     }
 
     /** Returns the numbers besides terms and addresses, by their normalized names. */
@@ -104,7 +109,7 @@ final class PeerBody {
             boolean term =
                     name.contains("term") || vocabulary.names(MappingKey.TERM).contains(name);
             if (value.isNumber() && !term && !ADDRESSING.matcher(name).matches()) {
-                numbers.put(name, value.asLong());
+                numbers.put(name, wrapped(value));
             }
         });
         return numbers;
@@ -122,20 +127,16 @@ final class PeerBody {
 
     /** Returns the entries of an append, of which there may be a single one without a list. */
     Optional<List<PeerBody>> entries() {
-        return find(vocabulary.names(MappingKey.ENTRIES), JsonNode::isContainerNode)
-                .map(entries -> {
-                    Stream.Builder<JsonNode> each = Stream.builder();
-                    if (entries.isObject()
-                            && entries.properties().stream()
-                                    .anyMatch(f -> f.getValue().isValueNode())) {
-                        each.add(entries);
-                    } else {
-                        entries.forEach(each);
-                    }
-                    return each.build()
-                            .map(entry -> new PeerBody(entry, vocabulary))
-                            .toList();
-                });
+        return find(vocabulary.names(MappingKey.ENTRIES), JsonNode::isContainer).map(entries -> {
+            Stream.Builder<JsonNode> each = Stream.builder();
+            if (entries.isObject()
+                    && entries.properties().stream().anyMatch(f -> f.getValue().isValueNode())) {
+                each.add(entries);
+            } else {
+                entries.forEach(each);
+            }
+            return each.build().map(entry -> new PeerBody(entry, vocabulary)).toList();
+        });
     }
 
     /** Hashes the key of the request in an entry. A node may change the rest when it applies the entry. */
@@ -152,8 +153,8 @@ final class PeerBody {
                 .flatMap(key -> vocabulary.names(key).stream())
                 .toList();
         Optional<Boolean> flag = find(names, PeerBody::isFlag)
-                .map(JsonNode::asBoolean)
-                .or(() -> find(List.of("reject", "rejected"), PeerBody::isFlag).map(value -> !value.asBoolean()));
+                .map(value -> value.asBoolean(false))
+                .or(() -> find(List.of("reject", "rejected"), PeerBody::isFlag).map(value -> !value.asBoolean(false)));
         if (flag.isPresent()) {
             return flag;
         } else if (REFUSAL.matcher(type).find()) {
@@ -165,7 +166,7 @@ final class PeerBody {
     }
 
     private static boolean isFlag(JsonNode value) {
-        return value.isBoolean() || value.asText().matches("true|false|0|1");
+        return value.isBoolean() || value.asString("").matches("true|false|0|1");
     }
 
     private boolean is(MappingKey messageType) {

@@ -25,7 +25,6 @@ import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 
 /**
  * Writes the Raft trace that the nodes could have supplied, from their messages. There is no trace if the messages do
@@ -93,12 +92,7 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
     }
 
     private Optional<RaftMessage> translate(Envelope message) {
-        PeerBody body;
-        try {
-            body = new PeerBody(Json.plainMapper().readTree(message.body()), vocabulary);
-        } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("cannot parse a body that was already validated", impossible);
-        }
+        PeerBody body = new PeerBody(Json.plainMapper().readTree(message.body()), vocabulary);
         long time = clock.getAsLong();
         try {
             Optional<RaftMessage> raft = translator.sent(message.origin(), message.dest(), body);

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * Translates the JSON messages of one cluster into Raft messages. A wrong guess would blame a correct node, so it gives
@@ -308,7 +308,9 @@ final class RaftTranslator {
     private boolean mayHaveAnotherName(MappingKey key, PeerBody body, MappingKey... keysOfMessage) {
         Predicate<JsonNode> kind = key == MappingKey.ENTRIES ? JsonNode::isArray : JsonNode::isNumber;
         return (!vocabulary.maps(key) && body.hasUnknownField(kind))
-                || body.hasFieldBesides(kind.and(value -> !value.isEmpty() || value.asLong() != 0), keysOfMessage);
+                || body.hasFieldBesides(
+                        kind.and(value -> value.isNumber() ? PeerBody.wrapped(value) != 0 : !value.isEmpty()),
+                        keysOfMessage);
     }
 
     private NotUnderstoodException unknownType(String from, PeerBody body) {

@@ -2,16 +2,16 @@ package io.schism.maelstrom.internal.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 class ServicesTest {
     private static ObjectNode call(Services.Service service, String client, String request) throws Exception {
-        return service.respond(client, (ObjectNode) new ObjectMapper().readTree(request.replace('\'', '"')))
+        return service.respond(client, (ObjectNode) Json.plainMapper().readTree(request.replace('\'', '"')))
                 .orElseThrow();
     }
 

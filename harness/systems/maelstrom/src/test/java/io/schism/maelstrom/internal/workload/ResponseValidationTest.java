@@ -3,6 +3,7 @@ package io.schism.maelstrom.internal.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.CompositeSession;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.maelstrom.internal.bus.Latency;
@@ -14,15 +15,13 @@ import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
 
 /**
  * Checks the outcome, value and violation severity for each kind of response. In the JSON, a dot stands for a double
@@ -30,8 +29,7 @@ import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
  */
 @Timeout(60)
 class ResponseValidationTest {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().configure(DeserializationFeature.USE_LONG_FOR_INTS, true);
+    private static final ObjectMapper JSON = Json.mapper();
 
     @ParameterizedTest(name = "{0} {1}: {3}")
     @CsvSource(
@@ -124,11 +122,7 @@ class ResponseValidationTest {
     }
 
     private static String response(String template, String request) {
-        try {
-            JsonNode messageId = JSON.readTree(request).path("msg_id");
-            return template.replace('.', '"').replaceFirst("}$", ",\"in_reply_to\":" + messageId + "}");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        JsonNode messageId = JSON.readTree(request).path("msg_id");
+        return template.replace('.', '"').replaceFirst("}$", ",\"in_reply_to\":" + messageId + "}");
     }
 }

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
-import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
+import shaded.schism.tools.jackson.core.json.JsonReadFeature;
+import shaded.schism.tools.jackson.databind.json.JsonMapper;
 
 /** In the transcripts, {@code >} is a message from n0 to n1, and {@code <} one from n1 to n0. */
 class RaftTranslatorTest {
     private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES, JsonReadFeature.ALLOW_SINGLE_QUOTES)
+            .enable(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES, JsonReadFeature.ALLOW_SINGLE_QUOTES)
             .build();
 
     private static final String ELECTION = """

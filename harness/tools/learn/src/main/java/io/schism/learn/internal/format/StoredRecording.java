@@ -3,7 +3,7 @@ package io.schism.learn.internal.format;
 import io.schism.results.spi.format.StoredFormat;
 import java.util.List;
 import java.util.Map;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * The content of a lesson's {@code recordings/HASH.json.gz}.

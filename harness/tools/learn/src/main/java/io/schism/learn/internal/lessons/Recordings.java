@@ -2,6 +2,7 @@ package io.schism.learn.internal.lessons;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
@@ -27,6 +28,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import shaded.schism.tools.jackson.core.JacksonException;
 
 /**
  * The recordings of the lessons' experiments, in {@code recordings/} beside the lessons. A file is named after what was
@@ -104,6 +106,8 @@ public final class Recordings {
             return recorded;
         } catch (FormatException e) {
             throw new UsageException(name + " " + e.getOriginalMessage() + ", or remove it to record it again", e);
+        } catch (JacksonException e) {
+            throw new EnvironmentException("cannot use " + name + ": " + JsonStreams.problem(e), e);
         } catch (IOException e) {
             throw new EnvironmentException("cannot use " + name + ": " + e.getMessage(), e);
         }

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.tools.jackson.core.JacksonException;
 
 /**
  * Serves pages, the JSON that they fetch, and the commands that they send. Thread-safe.
@@ -191,7 +191,7 @@ public final class LiveServer implements AutoCloseable {
         try {
             command.accept(new PageRequest(Json.object(new String(body, StandardCharsets.UTF_8))));
             return Reply.text(200, "accepted");
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             return Reply.text(400, "a command must be a JSON object");
         } catch (InputException e) {
             return Reply.text(400, String.valueOf(e.getMessage()));

@@ -13,7 +13,6 @@ import io.schism.results.RoleChange.Role;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** n1 leads, loses one link, and is paused at 100; n2 takes over at 130 and is killed at 300; n3 takes over at 345. */
 class FrameTest {
@@ -81,8 +80,7 @@ class FrameTest {
                 new FaultPeriod.MeasuredEffect(true, "no response", Map.of()),
                 "");
 
-        assertThat(new ObjectMapper().readTree(Json.line(fault)).fieldNames())
-                .toIterable()
+        assertThat(Json.plainMapper().readTree(Json.line(fault)).propertyNames())
                 .contains("targets", "cut", "happened", "evidence");
     }
 }

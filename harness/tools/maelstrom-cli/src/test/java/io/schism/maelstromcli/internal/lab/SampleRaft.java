@@ -1,5 +1,6 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.base.spi.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
 
 /** A Raft node with the messages of {@code examples/raft.py}, shorter timers, and one seeded bug. Not thread-safe. */
 final class SampleRaft {
@@ -41,7 +42,7 @@ final class SampleRaft {
         private String vote = "";
     }
 
-    static final ObjectMapper JSON = new ObjectMapper();
+    static final ObjectMapper JSON = Json.plainMapper();
 
     private final Bug bug;
     private final Storage storage;
@@ -63,8 +64,8 @@ final class SampleRaft {
         this.storage = storage;
         this.log = storage.log;
         this.output = output;
-        this.name = init.at("/body/node_id").asText();
-        init.at("/body/node_ids").forEach(node -> peers.add(node.asText()));
+        this.name = init.at("/body/node_id").asString();
+        init.at("/body/node_ids").forEach(node -> peers.add(node.asString()));
         peers.remove(name);
         if (bug == Bug.FORGETS_VOTE) {
             storage.vote = "";
@@ -92,7 +93,7 @@ final class SampleRaft {
     }
 
     void receive(JsonNode message) {
-        String sender = message.path("src").asText();
+        String sender = message.path("src").asString();
         JsonNode body = message.path("body");
         int term = body.path("term").asInt();
         if (term > storage.term) {
@@ -104,7 +105,7 @@ final class SampleRaft {
             storage.vote = "";
         }
         boolean current = term == storage.term;
-        switch (body.path("type").asText()) {
+        switch (body.path("type").asString()) {
             case "request_vote" -> onVoteRequest(sender, body, current);
             case "vote" -> onVote(sender, body, current);
             case "append" -> onAppend(sender, body, current);
@@ -236,7 +237,7 @@ final class SampleRaft {
     }
 
     private static boolean isRead(JsonNode request) {
-        return request.at("/body/type").asText().equals("read");
+        return request.at("/body/type").asString().equals("read");
     }
 
     private int last() {
@@ -252,7 +253,7 @@ final class SampleRaft {
     }
 
     private void respond(JsonNode request, Map<String, Object> fields) {
-        send(request.path("src").asText(), fields, "in_reply_to", request.at("/body/msg_id"));
+        send(request.path("src").asString(), fields, "in_reply_to", request.at("/body/msg_id"));
     }
 
     private void sendToPeer(String peer, Map<String, Object> fields) {

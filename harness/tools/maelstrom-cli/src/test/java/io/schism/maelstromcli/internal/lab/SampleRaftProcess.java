@@ -15,7 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** A thread that runs a {@link SampleRaft} behind the standard streams of a process. */
 final class SampleRaftProcess extends Process {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** A snapshot of the Job and its pods. Shards are numbered from 1, and the Job's indexes from 0. Not thread-safe. */
 final class JobStatus {
@@ -83,12 +83,12 @@ final class JobStatus {
     Optional<String> silentNodeOf(String pod) {
         return named(pod)
                 .filter(JobStatus::isOnSilentNode)
-                .map(found -> found.at("/spec/nodeName").asText());
+                .map(found -> found.at("/spec/nodeName").asString(""));
     }
 
     private Optional<JsonNode> named(String pod) {
         return objects.stream()
-                .filter(object -> object.at("/metadata/name").asText().equals(pod))
+                .filter(object -> object.at("/metadata/name").asString("").equals(pod))
                 .findFirst();
     }
 
@@ -102,7 +102,7 @@ final class JobStatus {
      */
     private static boolean isOnSilentNode(JsonNode pod) {
         return condition(pod, "Ready", "False")
-                        .filter(ready -> !ready.path("reason").asText().equals("ReadinessGatesNotReady"))
+                        .filter(ready -> !ready.path("reason").asString("").equals("ReadinessGatesNotReady"))
                         .isPresent()
                 && condition(pod, "ContainersReady", "True").isPresent();
     }
@@ -110,20 +110,20 @@ final class JobStatus {
     State of(int shard) {
         String index = Integer.toString(shard - 1);
         List<JsonNode> pods = objects.stream()
-                .filter(object -> object.path("kind").asText().equals("Pod"))
+                .filter(object -> object.path("kind").asString("").equals("Pod"))
                 .filter(pod -> pod.at("/metadata/annotations")
                         .path(INDEX_ANNOTATION)
-                        .asText()
+                        .asString("")
                         .equals(index))
                 // A replaced pod that returns must not overwrite the runs of its successor.
                 .filter(pod -> !isTerminating(pod))
                 .sorted(Comparator.comparing((JsonNode pod) ->
-                                pod.at("/metadata/creationTimestamp").asText())
+                                pod.at("/metadata/creationTimestamp").asString(""))
                         .reversed())
                 .toList();
         Optional<JsonNode> running = inPhase(pods, "Running");
         if (running.isPresent()) {
-            String pod = running.get().at("/metadata/name").asText();
+            String pod = running.get().at("/metadata/name").asString("");
             return silentNodeOf(pod)
                     .<State>map(node -> new Waiting(
                             Obstacle.SILENT_NODE,
@@ -136,11 +136,11 @@ final class JobStatus {
         }
         Optional<String> lastExit = inPhase(pods, "Failed").map(JobStatus::describeExit);
         JsonNode status = job().get().path("status");
-        if (contains(status.path("failedIndexes").asText(), shard - 1)
+        if (contains(status.path("failedIndexes").asString(""), shard - 1)
                 || pods.stream().anyMatch(JobStatus::hasPermanentError)) {
             return new Ended(lastExit.orElse("its pods failed too often"));
         }
-        if (contains(status.path("completedIndexes").asText(), shard - 1)) {
+        if (contains(status.path("completedIndexes").asString(""), shard - 1)) {
             return new Ended("its pod ended before the results were fetched");
         }
         return jobFailure()
@@ -152,7 +152,7 @@ final class JobStatus {
 
     private Optional<JsonNode> job() {
         return objects.stream()
-                .filter(object -> object.path("kind").asText().equals("Job"))
+                .filter(object -> object.path("kind").asString("").equals("Job"))
                 .filter(job -> !isTerminating(job))
                 .findFirst();
     }
@@ -160,18 +160,18 @@ final class JobStatus {
     private Optional<String> jobFailure() {
         return job().flatMap(job -> condition(job, "Failed", "True"))
                 .map(failed ->
-                        "job " + name + " failed: " + failed.path("message").asText());
+                        "job " + name + " failed: " + failed.path("message").asString(""));
     }
 
     private static State whyPending(JsonNode pod) {
-        String podName = pod.at("/metadata/name").asText();
+        String podName = pod.at("/metadata/name").asString("");
         JsonNode waiting = pod.at("/status/containerStatuses/0/state/waiting");
-        String reason = waiting.path("reason").asText("Pending");
-        String message = waiting.path("message").asText(reason);
+        String reason = waiting.path("reason").asString("Pending");
+        String message = waiting.path("message").asString(reason);
         if (IMAGE_ERRORS.contains(reason)) {
             return new Waiting(
                     Obstacle.CONFIGURATION,
-                    "cannot pull image " + pod.at("/spec/containers/0/image").asText() + " (" + message
+                    "cannot pull image " + pod.at("/spec/containers/0/image").asString("") + " (" + message
                             + "); check --image, or add imagePullSecrets with --pod-spec");
         }
         if (reason.startsWith("CreateContainer")) {
@@ -182,7 +182,7 @@ final class JobStatus {
                 .map(unscheduled -> new Waiting(
                         Obstacle.CAPACITY,
                         "pod " + podName + " is Pending ("
-                                + firstSentence(unscheduled.path("message").asText())
+                                + firstSentence(unscheduled.path("message").asString(""))
                                 + "); lower --shards, --pod-cpu or --pod-memory, or add nodes"))
                 .orElseGet(() -> new Waiting(
                         Obstacle.NONE,
@@ -207,8 +207,8 @@ final class JobStatus {
             creationFailures = Optional.of(events);
         }
         return creationFailures.get().stream()
-                .max(Comparator.comparing(event -> event.path("lastTimestamp").asText()))
-                .map(event -> event.path("message").asText().replaceFirst("^.*? is forbidden: ", ""))
+                .max(Comparator.comparing(event -> event.path("lastTimestamp").asString("")))
+                .map(event -> event.path("message").asString("").replaceFirst("^.*? is forbidden: ", ""))
                 .map(message -> message.contains("violates PodSecurity")
                         ? new Waiting(
                                 Obstacle.CONFIGURATION,
@@ -219,29 +219,29 @@ final class JobStatus {
 
     private static String describeExit(JsonNode pod) {
         JsonNode exit = pod.at("/status/containerStatuses/0/state/terminated");
-        String reason = pod.at("/status/reason").asText(exit.path("reason").asText("Error"));
-        String message = pod.at("/status/message").asText(exit.path("message").asText());
+        String reason = pod.at("/status/reason").asString(exit.path("reason").asString("Error"));
+        String message = pod.at("/status/message").asString(exit.path("message").asString(""));
         String hint = reason.equals("OOMKilled") ? "; raise --pod-memory" : "";
-        return "pod " + pod.at("/metadata/name").asText() + " failed with " + reason
+        return "pod " + pod.at("/metadata/name").asString("") + " failed with " + reason
                 + Kubectl.lastLine(message).map(line -> " (" + line + ")").orElse("")
                 + (hasPermanentError(pod) ? "; --image must have the schism command of this version" : hint);
     }
 
     private static boolean hasPermanentError(JsonNode pod) {
         return PERMANENT_ERRORS.contains(
-                pod.at("/status/containerStatuses/0/state/terminated/exitCode").asInt());
+                pod.at("/status/containerStatuses/0/state/terminated/exitCode").asInt(0));
     }
 
     private static Optional<JsonNode> inPhase(List<JsonNode> pods, String phase) {
         return pods.stream()
-                .filter(pod -> pod.at("/status/phase").asText().equals(phase))
+                .filter(pod -> pod.at("/status/phase").asString("").equals(phase))
                 .findFirst();
     }
 
     private static Optional<JsonNode> condition(JsonNode object, String type, String status) {
         return stream(object.at("/status/conditions"))
-                .filter(condition -> condition.path("type").asText().equals(type)
-                        && condition.path("status").asText().equals(status))
+                .filter(condition -> condition.path("type").asString("").equals(type)
+                        && condition.path("status").asString("").equals(status))
                 .findFirst();
     }
 

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.json.JsonStreams;
 import io.schism.base.spi.process.Subprocess;
 import io.schism.base.spi.text.BoundedInput;
 import io.schism.base.spi.text.InputLimit;
@@ -18,8 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /**
  * Runs {@code kubectl}, which brings the user's contexts and login plug-ins. Immutable.
@@ -55,8 +56,8 @@ record Kubectl(List<String> program, String context, String namespace) {
         JsonNode current = parse(config.output()).at("/contexts/0");
         return new Kubectl(
                 program,
-                current.path("name").asText(context),
-                namespace.isEmpty() ? current.at("/context/namespace").asText("default") : namespace);
+                current.path("name").asString(context),
+                namespace.isEmpty() ? current.at("/context/namespace").asString("default") : namespace);
     }
 
     /**
@@ -206,8 +207,8 @@ record Kubectl(List<String> program, String context, String namespace) {
     private static JsonNode parse(String text) {
         try {
             return Json.plainMapper().readTree(text);
-        } catch (JsonProcessingException e) {
-            throw new EnvironmentException("kubectl printed something other than JSON: " + e.getOriginalMessage(), e);
+        } catch (JacksonException e) {
+            throw new EnvironmentException("kubectl printed something other than JSON: " + JsonStreams.problem(e), e);
         }
     }
 }

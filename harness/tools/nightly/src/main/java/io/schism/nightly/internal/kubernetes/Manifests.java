@@ -15,12 +15,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
-import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ArrayNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.dataformat.yaml.YAMLMapper;
+import shaded.schism.tools.jackson.dataformat.yaml.YAMLWriteFeature;
 
 /**
  * Builds the Kubernetes objects of a campaign. The templates hold only constants; the user's values are set in the
@@ -57,8 +56,9 @@ public final class Manifests {
     private static final String NAME = "schism-nightly";
 
     private static final YAMLMapper YAML = YAMLMapper.builder()
-            .disable(YAMLGenerator.Feature.SPLIT_LINES)
-            .enable(YAMLGenerator.Feature.INDENT_ARRAYS_WITH_INDICATOR)
+            .configureForJackson2()
+            .disable(YAMLWriteFeature.SPLIT_LINES)
+            .enable(YAMLWriteFeature.INDENT_ARRAYS_WITH_INDICATOR)
             .build();
 
     /** A pod that passes the Pod Security Standard {@code restricted}. The user is that of Schism's images. */
@@ -236,7 +236,7 @@ public final class Manifests {
 
     private static void setOwner(ObjectNode object, String job, String uid) {
         object.withArray("/metadata/ownerReferences")
-                .add(((ObjectNode) parse("{apiVersion: batch/v1, kind: Job}"))
+                .add(((ObjectNode) YAML.readTree("{apiVersion: batch/v1, kind: Job}"))
                         .put("name", job)
                         .put("uid", uid));
     }
@@ -264,8 +264,8 @@ public final class Manifests {
         leaveLostNodes(pod.withArray("/tolerations"));
         readFromSecret(pod, needsSecret(secrets) ? name : NAME, secrets);
         if (options.privileged()) {
-            pod.set("securityContext", parse("{runAsUser: 0}"));
-            container(pod).set("securityContext", parse("{privileged: true}"));
+            pod.set("securityContext", YAML.readTree("{runAsUser: 0}"));
+            container(pod).set("securityContext", YAML.readTree("{privileged: true}"));
         }
         ObjectNode job = named(JOB, name);
         job.withObject("/metadata/labels").put(JOB_LABEL, name);
@@ -284,7 +284,9 @@ public final class Manifests {
     /** Adds the tolerations that {@code --pod-spec} has not set. */
     private static void leaveLostNodes(ArrayNode tolerations) {
         for (String taint : List.of("node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready")) {
-            if (!tolerations.findValuesAsText("key").contains(taint)) {
+            if (tolerations
+                    .valueStream()
+                    .noneMatch(each -> each.path("key").asString("").equals(taint))) {
                 tolerations
                         .addObject()
                         .put("key", taint)
@@ -322,7 +324,7 @@ public final class Manifests {
                         .toList();
         ObjectNode pod = withClaim(pod(arguments, "100m", "2Gi"));
         pod.put("serviceAccountName", NAME).put("automountServiceAccountToken", true);
-        container(pod).set("env", parse(VARIABLES));
+        container(pod).set("env", YAML.readTree(VARIABLES));
         readFromSecret(pod, NAME, caller.secrets());
         if (withFiles && !caller.files().isEmpty()) {
             ArrayNode items = mount(pod, "input", WORKING_DIRECTORY + "/" + PortableCommand.DIRECTORY)
@@ -352,7 +354,7 @@ public final class Manifests {
     }
 
     private ObjectNode pod(List<String> arguments, String cpu, String memory) {
-        ObjectNode pod = (ObjectNode) parse(POD);
+        ObjectNode pod = (ObjectNode) YAML.readTree(POD);
         pod.put("terminationGracePeriodSeconds", GRACE_PERIOD.toSeconds());
         ObjectNode container = container(pod).put("image", options.image());
         arguments.forEach(container.putArray("args")::add);
@@ -381,7 +383,7 @@ public final class Manifests {
     }
 
     private ObjectNode named(String template, String name) {
-        ObjectNode object = (ObjectNode) parse(template);
+        ObjectNode object = (ObjectNode) YAML.readTree(template);
         ObjectNode metadata = object.withObject("/metadata").put("name", name);
         if (!options.namespace().isEmpty()) {
             metadata.put("namespace", options.namespace());
@@ -410,20 +412,8 @@ public final class Manifests {
         return object;
     }
 
-    private static JsonNode parse(String template) {
-        try {
-            return YAML.readTree(template);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a template is malformed", e);
-        }
-    }
-
     private static String yaml(String comment, ObjectNode object) {
-        try {
-            return "---\n" + (comment.isEmpty() ? "" : "# " + comment + "\n")
-                    + YAML.writeValueAsString(object).replaceFirst("^---\n", "");
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree can always be written", e);
-        }
+        return "---\n" + (comment.isEmpty() ? "" : "# " + comment + "\n")
+                + YAML.writeValueAsString(object).replaceFirst("^---\n", "");
     }
 }

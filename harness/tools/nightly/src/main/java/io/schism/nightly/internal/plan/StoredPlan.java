@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.tools.jackson.core.JacksonException;
 
 /**
  * The content of {@code plan.json}: everything that determines a campaign's {@linkplain CampaignPlan sequence of runs}.
@@ -68,7 +68,7 @@ public record StoredPlan(
             return plan;
         } catch (FormatException e) {
             throw new UsageException(file + " " + e.getOriginalMessage(), e);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new UsageException(file + " is not a campaign plan; " + hint, e);
         } catch (IOException e) {
             throw new UsageException(file + " cannot be read; check the path and its permissions", e);

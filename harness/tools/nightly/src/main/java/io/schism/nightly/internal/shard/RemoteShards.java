@@ -37,6 +37,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import shaded.schism.tools.jackson.core.JacksonException;
 
 /**
  * The local copies of shards that run on other machines, in {@code RUNS/shards/NAME/}. They outlive this process, so
@@ -213,7 +214,7 @@ public final class RemoteShards implements AutoCloseable {
     private static List<CampaignTarget> targetsOf(String remotePlan) {
         try {
             return PlanFormats.PLAN.read(remotePlan).targets();
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new EnvironmentException(
                     "a shard has written a plan that cannot be read; --image must have this build of Schism", e);
         }

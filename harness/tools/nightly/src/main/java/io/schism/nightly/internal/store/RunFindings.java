@@ -2,18 +2,17 @@ package io.schism.nightly.internal.store;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.verdict.Failure;
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
-import shaded.schism.com.fasterxml.jackson.databind.JsonSerializer;
-import shaded.schism.com.fasterxml.jackson.databind.SerializerProvider;
-import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import shaded.schism.com.fasterxml.jackson.databind.util.StdConverter;
+import shaded.schism.tools.jackson.core.JsonGenerator;
+import shaded.schism.tools.jackson.databind.SerializationContext;
+import shaded.schism.tools.jackson.databind.ValueSerializer;
+import shaded.schism.tools.jackson.databind.annotation.JsonDeserialize;
+import shaded.schism.tools.jackson.databind.annotation.JsonSerialize;
+import shaded.schism.tools.jackson.databind.util.StdConverter;
 
 /**
  * What the checkers found in a {@link CampaignRun}, before a baseline is applied. Immutable.
@@ -73,9 +72,9 @@ public record RunFindings(
                 : new RunFindings(verdict, certain.get(0).message(), certain, doubt, doubtful);
     }
 
-    private static final class MissingVerdictSerializer extends JsonSerializer<Object> {
+    private static final class MissingVerdictSerializer extends ValueSerializer<Object> {
         @Override
-        public void serialize(Object none, JsonGenerator generator, SerializerProvider provider) throws IOException {
+        public void serialize(Object none, JsonGenerator generator, SerializationContext context) {
             generator.writeString(FAILED);
         }
     }

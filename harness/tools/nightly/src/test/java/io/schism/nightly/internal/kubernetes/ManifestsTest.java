@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Tests the output of {@code nightly --on kubernetes --dry-run}. */
 class ManifestsTest {
@@ -41,8 +41,8 @@ class ManifestsTest {
 
         assertThat(objects.toString()).doesNotContain("t0ken-in-a-flag", "weak");
         assertThat(objects.get("CronJob").at(CRON_POD + "/containers/0/env").findValues("secretKeyRef"))
-                .extracting(reference -> reference.path("name").asText() + " "
-                        + reference.path("key").asText())
+                .extracting(reference -> reference.path("name").asString() + " "
+                        + reference.path("key").asString())
                 .containsExactly(
                         "schism-nightly SCHISM_SECRET_FLAG_MANIFEST_TOKEN",
                         "schism-nightly SCHISM_SECRET_MANIFEST_PASSWORD");
@@ -63,7 +63,7 @@ class ManifestsTest {
                 "--baseline=builtin:known-bugs");
 
         assertThat(objects.get("CronJob").at(CRON_POD + "/containers/0/args"))
-                .extracting(JsonNode::asText)
+                .extracting(JsonNode::asString)
                 .containsExactly(
                         "nightly",
                         "--on=kubernetes",
@@ -79,11 +79,11 @@ class ManifestsTest {
                         "$(UID)",
                         "$(NODE)");
         JsonNode item = objects.get("CronJob").findValue("items").get(0);
-        assertThat(item.path("path").asText()).isEqualTo("0/my.yaml");
+        assertThat(item.path("path").asString()).isEqualTo("0/my.yaml");
         assertThat(objects.get("ConfigMap")
                         .path("data")
-                        .path(item.path("key").asText())
-                        .asText())
+                        .path(item.path("key").asString())
+                        .asString())
                 .isEqualTo(matrix);
         assertThat(objects.get("CronJob").findValue("onExitCodes").path("values"))
                 .extracting(JsonNode::asInt)
@@ -94,9 +94,9 @@ class ManifestsTest {
     void shardsFollowTheirCpuRequestAndHaveMemoryForLockStep() throws IOException {
         JsonNode pod = job("2500m", false, Optional.empty()).at(JOB_POD);
 
-        assertThat(pod.at("/containers/0/args")).extracting(JsonNode::asText).contains("--processors=3");
-        assertThat(pod.findValuesAsText("mountPath")).contains("/dev/shm");
-        assertThat(pod.findValuesAsText("medium")).containsExactly("Memory");
+        assertThat(pod.at("/containers/0/args")).extracting(JsonNode::asString).contains("--processors=3");
+        assertThat(pod.findValuesAsString("mountPath")).contains("/dev/shm");
+        assertThat(pod.findValuesAsString("medium")).containsExactly("Memory");
     }
 
     @Test
@@ -105,7 +105,7 @@ class ManifestsTest {
                 directory.resolve("pod.yaml"),
                 "tolerations: [{key: node.kubernetes.io/not-ready, tolerationSeconds: 600}]");
 
-        assertThat(job("2", false, Optional.of(file)).findValuesAsText("tolerationSeconds"))
+        assertThat(job("2", false, Optional.of(file)).findValuesAsString("tolerationSeconds"))
                 .containsExactly("600", "30");
     }
 
@@ -125,7 +125,7 @@ class ManifestsTest {
 
         assertThat(job("2", false, Optional.of(file))
                         .at(JOB_POD + "/nodeSelector/pool")
-                        .textValue())
+                        .stringValue())
                 .isEqualTo("1");
         Files.writeString(file, "containers: []");
         assertThatThrownBy(() -> dryRun("--pod-spec=" + file)).hasMessageContaining("other than containers");
@@ -152,11 +152,11 @@ class ManifestsTest {
     void lostNightEndsAndTakesItsShardsWithIt() throws IOException {
         JsonNode cronJob = dryRun("--budget=2h", "--start-timeout=5m").get("CronJob");
 
-        assertThat(cronJob.at("/spec/concurrencyPolicy").asText()).isEqualTo("Replace");
+        assertThat(cronJob.at("/spec/concurrencyPolicy").asString()).isEqualTo("Replace");
         assertThat(cronJob.findValue("activeDeadlineSeconds").asLong()).isEqualTo(3 * 3_600 + 300);
         assertThat(job("2", false, Optional.empty())
                         .at("/metadata/ownerReferences/0/uid")
-                        .asText())
+                        .asString())
                 .isEqualTo("42");
     }
 
@@ -184,7 +184,7 @@ class ManifestsTest {
         new YAMLMapper()
                 .readerFor(JsonNode.class)
                 .<JsonNode>readValues(schism(arguments))
-                .forEachRemaining(object -> objects.put(object.path("kind").asText(), object));
+                .forEachRemaining(object -> objects.put(object.path("kind").asString(), object));
         return objects;
     }
 

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Tests that the campaigns which earlier builds have stored keep their results, and that no file is misread. */
 class StoredCampaignsTest {
@@ -63,19 +63,19 @@ class StoredCampaignsTest {
         MergedCampaign.of(Plugins.installed(), List.of(shard), merged());
 
         JsonNode summary = tree(merged().path().resolve("summary.json"));
-        assertThat(summary.path("verdict").asText()).isEqualTo(verdict);
+        assertThat(summary.path("verdict").asString()).isEqualTo(verdict);
         assertThat(summary.path("failures")
                         .valueStream()
-                        .map(each -> each.path("id").asText() + " "
-                                + each.path("status").asText() + " " + each.path("violations")))
+                        .map(each -> each.path("id").asString() + " "
+                                + each.path("status").asString() + " " + each.path("violations")))
                 .containsExactlyInAnyOrderElementsOf(items(failures));
-        assertThat(summary.path("old").valueStream().map(each -> each.path("id").asText()))
+        assertThat(summary.path("old").valueStream().map(each -> each.path("id").asString()))
                 .containsExactlyInAnyOrderElementsOf(items(old));
         assertThat(Files.readString(merged().page()))
                 .contains(Stream.concat(
                                 Stream.of(merged().name()),
                                 Stream.of("failures", "old", "undecided")
-                                        .flatMap(key -> summary.path(key).findValuesAsText("id").stream()))
+                                        .flatMap(key -> summary.path(key).findValuesAsString("id").stream()))
                         .toList());
         assertThat(merged().runs().stream().map(CampaignRun::fingerprints).skip(1))
                 .isEqualTo(CampaignDirectory.at(shard).runs().stream()

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.tools.jackson.databind.node.ArrayNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Runs and failures for the tests of the gate. */
 public final class SampleRuns {

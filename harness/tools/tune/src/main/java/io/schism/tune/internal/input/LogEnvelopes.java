@@ -23,11 +23,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.MappingIterator;
-import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 import shaded.schism.org.apache.commons.io.input.ProxyReader;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.exc.JacksonIOException;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.MappingIterator;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** Removes what log collectors wrap around the messages in one file. Envelopes may be nested. Not thread-safe. */
 public final class LogEnvelopes {
@@ -127,7 +128,7 @@ public final class LogEnvelopes {
                 LineSplitter.split(withLineFeeds(text), InputLimit.LOG_LINE_LENGTH.value(), envelopes::line);
                 envelopes.unwrap("", "", envelopes.partial.toString(), 0);
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IOException(file + " is not valid JSON; save the complete export", e);
         } catch (InputException e) {
             throw new IOException(e.getMessage(), e);
@@ -169,17 +170,21 @@ public final class LogEnvelopes {
                 }
             }
         };
-        MappingIterator<JsonNode> documents =
-                Json.plainMapper().readerFor(JsonNode.class).readValues(limited);
-        while (documents.hasNextValue()) {
-            document(documents.nextValue());
-            length.set(0);
+        try {
+            MappingIterator<JsonNode> documents =
+                    Json.plainMapper().readerFor(JsonNode.class).readValues(limited);
+            while (documents.hasNextValue()) {
+                document(documents.nextValue());
+                length.set(0);
+            }
+        } catch (JacksonIOException e) {
+            throw e.getCause();
         }
     }
 
     /** Unwraps a response of Loki, or one element of an exported array. */
     private void document(JsonNode document) {
-        if (!document.at("/data/resultType").asText().equals("streams")) {
+        if (!document.at("/data/resultType").asString("").equals("streams")) {
             line(document.toString());
             return;
         }
@@ -187,7 +192,7 @@ public final class LogEnvelopes {
             String origin = field(stream.path("stream"), ORIGIN_FIELDS);
             for (JsonNode entry : stream.path("values")) {
                 number++;
-                unwrap(origin, entry.path(0).asText(), entry.path(1).asText(), 0);
+                unwrap(origin, entry.path(0).asString(""), entry.path(1).asString(""), 0);
             }
         }
     }
@@ -211,7 +216,7 @@ public final class LogEnvelopes {
             for (int i = 0; i < Math.min(cells.size(), columns.size()); i++) {
                 row.set(
                         columns.get(i),
-                        columns.get(i).equals("labels") ? json(cells.get(i)) : row.textNode(cells.get(i)));
+                        columns.get(i).equals("labels") ? json(cells.get(i)) : row.stringNode(cells.get(i)));
             }
             unwrap("", "", cells.size() == columns.size() ? row.toString() : line, 0);
         } else if (number <= 2 && !line.contains("{") && !Collections.disjoint(cells(line), MESSAGE_FIELDS)) {
@@ -230,13 +235,13 @@ public final class LogEnvelopes {
             JsonNode record = parsed.has("_source") ? parsed.get("_source") : parsed; // a hit of Elasticsearch
             Optional<JsonNode> inner = MESSAGE_FIELDS.stream()
                     .map(record::path)
-                    .filter(JsonNode::isTextual)
+                    .filter(JsonNode::isString)
                     .findFirst();
             if (inner.isPresent() && !record.has("ts")) {
                 unwrap(
                         or(field(record, ORIGIN_FIELDS), origin),
                         or(field(record, TIME_FIELDS), time),
-                        inner.get().asText(),
+                        inner.get().stringValue(),
                         depth + 1);
                 return;
             }
@@ -293,7 +298,7 @@ public final class LogEnvelopes {
     private static JsonNode json(String text) {
         try {
             return Json.plainMapper().readTree(text);
-        } catch (JsonProcessingException notJson) {
+        } catch (JacksonException notJson) {
             return Json.plainMapper().nullNode();
         }
     }
@@ -302,7 +307,7 @@ public final class LogEnvelopes {
         for (String name : names) {
             JsonNode value = record.findPath(name);
             // The Elastic Common Schema nests the name of a host or pod.
-            String text = (value.isObject() ? value.path("name") : value).asText();
+            String text = (value.isObject() ? value.path("name") : value).asString("");
             if (!text.isEmpty()) {
                 return text;
             }

@@ -15,12 +15,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.core.JsonToken;
-import shaded.schism.com.fasterxml.jackson.core.StreamReadConstraints;
-import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import shaded.schism.tools.jackson.core.JacksonException;
+import shaded.schism.tools.jackson.core.JsonParser;
+import shaded.schism.tools.jackson.core.JsonToken;
+import shaded.schism.tools.jackson.core.ObjectReadContext;
+import shaded.schism.tools.jackson.core.StreamReadConstraints;
+import shaded.schism.tools.jackson.core.exc.JacksonIOException;
+import shaded.schism.tools.jackson.core.exc.StreamConstraintsException;
+import shaded.schism.tools.jackson.core.json.JsonFactory;
 
 /**
  * Collects the JSON responses to range queries (prometheus.io/docs/prometheus/latest/querying/api). Parses them as
@@ -76,14 +78,16 @@ final class RangeResponses {
     /** Returns the wanted series of one response, or of several that were concatenated. */
     List<Series> read(Reader text) throws IOException {
         List<Series> series = new ArrayList<>();
-        try (JsonParser json = JSON.createParser(text)) {
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), text)) {
             while (json.nextToken() != null) {
                 response(json, series);
             }
+        } catch (JacksonIOException e) {
+            throw e.getCause();
         } catch (StreamConstraintsException e) {
             String limit = e.getOriginalMessage().replaceFirst(", from `.*`", "");
             throw new IOException(source + " exceeds a limit (" + limit + "); check that it holds metrics", e);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IOException(source + " is not valid JSON; save the complete response of /api/v1/query_range", e);
         }
         return series;
@@ -91,7 +95,7 @@ final class RangeResponses {
 
     /** Returns the reason in the body of a failed request: the error in a JSON response, or else its start. */
     String reason(String body) {
-        try (JsonParser json = JSON.createParser(body)) {
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), body)) {
             if (json.nextToken() == JsonToken.START_OBJECT) {
                 while (nextField(json)) {
                     if (json.currentName().equals("error")) {
@@ -101,7 +105,7 @@ final class RangeResponses {
                 }
             }
             return quote(body);
-        } catch (IOException notJson) {
+        } catch (JacksonException notJson) {
             return quote(body);
         }
     }
@@ -204,12 +208,12 @@ final class RangeResponses {
     }
 
     /** Moves to the value of an object's next field, and returns whether there is one. */
-    private static boolean nextField(JsonParser json) throws IOException {
-        return json.nextFieldName() != null && json.nextToken() != null;
+    private static boolean nextField(JsonParser json) {
+        return json.nextName() != null && json.nextToken() != null;
     }
 
     /** Returns the current value, which is empty if it is null, a list or an object. */
-    private static String text(JsonParser json) throws IOException {
+    private static String text(JsonParser json) {
         json.skipChildren();
         return json.getValueAsString("");
     }

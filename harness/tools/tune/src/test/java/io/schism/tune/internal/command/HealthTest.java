@@ -2,6 +2,7 @@ package io.schism.tune.internal.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** Tests the first answer of {@code schism tune}, and which doubts block the second. */
 class HealthTest {
@@ -88,15 +88,15 @@ class HealthTest {
     void namesTheCauseFromThreeLines(String line, String problem) throws IOException {
         Path log = log("n1", "10:00 " + line, "11:00 " + line, "12:00 " + line);
 
-        JsonNode health = new ObjectMapper()
+        JsonNode health = Json.plainMapper()
                 .readTree(tune("--from-logs", log.toString(), "--json", "--nodes=1")
                         .out())
                 .path("health");
 
-        assertThat(health.path("status").asText()).isEqualTo(problem.isEmpty() ? "unknown" : "unhealthy");
-        assertThat(String.join(" ", health.findValuesAsText("id"))).isEqualTo(problem);
+        assertThat(health.path("status").asString()).isEqualTo(problem.isEmpty() ? "unknown" : "unhealthy");
+        assertThat(String.join(" ", health.findValuesAsString("id"))).isEqualTo(problem);
         assertThat(health.findValues("evidence"))
-                .allMatch(lines -> lines.path(0).asText().startsWith(log + ":3: "));
+                .allMatch(lines -> lines.path(0).asString().startsWith(log + ":3: "));
     }
 
     /** Repeats a message three times in two minutes, in each format of etcd and in the journal of k3s. */
@@ -305,15 +305,15 @@ class HealthTest {
 
     private List<String> problems(String... lines) throws IOException {
         Path log = Files.write(directory.resolve("cp1.log"), List.of(lines));
-        return new ObjectMapper()
+        return Json.plainMapper()
                 .readTree(tune("--from-logs", log.toString(), "--json", "--nodes=1")
                         .out())
                 .path("health")
-                .findValuesAsText("id");
+                .findValuesAsString("id");
     }
 
     private JsonNode options(String source, String path) throws IOException {
-        return new ObjectMapper().readTree(tune(source, path, "--json").out()).path("options");
+        return Json.plainMapper().readTree(tune(source, path, "--json").out()).path("options");
     }
 
     /** Writes the log of a member from lines that begin with the minute and the second. */

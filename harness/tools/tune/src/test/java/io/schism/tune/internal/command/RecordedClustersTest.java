@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.tools.jackson.databind.ObjectMapper;
 
 /**
  * Tests the diagnosis and the properties of the advice on etcd 3.7.5, as recorded by {@code scripts/tune-record}.
@@ -48,7 +48,7 @@ class RecordedClustersTest {
     private static final Map<String, TimeoutModel> SYSTEMS = Conditions.tunableSystems(Plugins.installed());
     private static final DateTimeFormatter SYSLOG =
             DateTimeFormatter.ofPattern("MMM dd HH:mm:ss", Locale.US).withZone(ZoneOffset.ofHours(2));
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.plainMapper();
 
     @TempDir
     Path directory;
@@ -286,7 +286,7 @@ class RecordedClustersTest {
         for (String member : List.of("n1", "n2", "n3")) {
             for (String text : read(RECORDED.resolve(recording + "/logs/" + member + ".log.gz"))) {
                 lines.add(new Line(
-                        member, Instant.parse(JSON.readTree(text).get("ts").asText()), text));
+                        member, Instant.parse(JSON.readTree(text).get("ts").asString()), text));
             }
         }
         return lines;
