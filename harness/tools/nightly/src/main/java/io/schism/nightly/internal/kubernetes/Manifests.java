@@ -413,7 +413,9 @@ public final class Manifests {
     }
 
     private static String yaml(String comment, ObjectNode object) {
-        return "---\n" + (comment.isEmpty() ? "" : "# " + comment + "\n")
-                + YAML.writeValueAsString(object).replaceFirst("^---\n", "");
+        // Kubernetes reads YAML 1.1, where these characters break a line. Every value is in double quotes.
+        String text =
+                YAML.writeValueAsString(object).replace("\u2028", "\\u2028").replace("\u2029", "\\u2029");
+        return "---\n" + (comment.isEmpty() ? "" : "# " + comment + "\n") + text.replaceFirst("^---\n", "");
     }
 }

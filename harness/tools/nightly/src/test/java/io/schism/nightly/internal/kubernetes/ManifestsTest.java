@@ -3,6 +3,8 @@ package io.schism.nightly.internal.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.input.YamlText;
+import io.schism.base.spi.json.Json;
 import io.schism.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,7 +52,7 @@ class ManifestsTest {
 
     @Test
     void cronJobRepeatsTheCommandWithItsFilesAndFailsUnlessValid() throws IOException {
-        String matrix = "# A comment.\nworkloads: [register]\n";
+        String matrix = "# A comment. \u2028 # Another. \u2029\nworkloads: [register]\n";
         Path file = Files.writeString(directory.resolve("my.yaml"), matrix);
 
         Map<String, JsonNode> objects = dryRun(
@@ -181,10 +183,10 @@ class ManifestsTest {
                 new ArrayList<>(List.of("nightly", "--on=kubernetes", "--image=example:1", "--dry-run"));
         arguments.addAll(List.of(options));
         Map<String, JsonNode> objects = new LinkedHashMap<>();
-        new YAMLMapper()
-                .readerFor(JsonNode.class)
-                .<JsonNode>readValues(schism(arguments))
-                .forEachRemaining(object -> objects.put(object.path("kind").asString(), object));
+        for (Object document : YamlText.load(schism(arguments))) { // YAML 1.1, which Kubernetes reads
+            JsonNode object = Json.plainMapper().valueToTree(document);
+            objects.put(object.path("kind").asString(), object);
+        }
         return objects;
     }
 
