@@ -126,7 +126,7 @@ class ArchitectureTest {
                         "parse a user's file",
                         type -> type.getMethodCallsFromSelf().stream()
                                 .anyMatch(calls("io\\.schism\\..*\\.((InputValue|KnownBug|ScenarioParser)\\.parse(All)?"
-                                        + "|YamlText\\.load|Configuration\\.read)"))))
+                                        + "|YamlText\\.load(Untyped)?|Configuration\\.read)"))))
                 .should()
                 .accessTargetWhere(
                         calls("java\\.nio\\.file\\.Files\\.(readString|readAllLines|lines|newBufferedReader)"))),

@@ -6,7 +6,9 @@ import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -66,6 +68,30 @@ public final class YamlText {
         } catch (ClassCastException | IllegalArgumentException e) {
             throw new InputException("invalid YAML: a value does not have the type of its tag; remove the tag", e);
         }
+    }
+
+    /**
+     * Returns the documents that are not empty as maps, lists, strings and nulls. It ignores tags, so it suits a file
+     * of a program that defines its own.
+     *
+     * @throws InputException if the text is malformed or exceeds a limit
+     */
+    public static List<@Nullable Object> loadUntyped(String text) {
+        return compose(text).stream().<@Nullable Object>map(YamlText::untyped).toList();
+    }
+
+    private static @Nullable Object untyped(Node node) {
+        if (node instanceof MappingNode mapping) {
+            Map<String, @Nullable Object> members = new LinkedHashMap<>();
+            for (NodeTuple entry : mapping.getValue()) {
+                members.put(String.valueOf(untyped(entry.getKeyNode())), untyped(entry.getValueNode()));
+            }
+            return members;
+        }
+        if (node instanceof SequenceNode list) {
+            return list.getValue().stream().map(YamlText::untyped).toList();
+        }
+        return node.getTag().equals(Tag.NULL) ? null : ((ScalarNode) node).getValue();
     }
 
     /** Returns the documents that are not empty. They have no cycles, so they can be traversed recursively. */

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.model.Container;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.base.InputException;
+import io.schism.base.spi.input.YamlText;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Subprocess;
@@ -26,9 +27,6 @@ import shaded.schism.tools.jackson.core.JacksonException;
 import shaded.schism.tools.jackson.databind.JsonNode;
 import shaded.schism.tools.jackson.databind.node.MissingNode;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
-import shaded.schism.tools.jackson.dataformat.yaml.YAMLFactory;
-import shaded.schism.tools.jackson.dataformat.yaml.YAMLMapper;
-import shaded.schism.tools.jackson.dataformat.yaml.YAMLSchema;
 
 /** Runs the user's Compose on a project with a new name. Thread-safe. */
 final class ComposeCommand {
@@ -109,13 +107,12 @@ final class ComposeCommand {
         }
     }
 
-    /** Returns a file's own YAML, or nothing if only Compose can parse it. */
+    /** Returns a file's first YAML document, or nothing if only Compose can parse it. */
     static JsonNode asWritten(Path file) {
+        String text = TextFiles.read(file);
         try {
-            return new YAMLMapper(
-                            YAMLFactory.builder().yamlSchema(YAMLSchema.CORE).build())
-                    .readTree(TextFiles.read(file));
-        } catch (JacksonException unsupported) {
+            return Json.plainMapper().valueToTree(YamlText.loadUntyped(text)).path(0);
+        } catch (InputException | JacksonException unsupported) {
             return MissingNode.getInstance();
         }
     }

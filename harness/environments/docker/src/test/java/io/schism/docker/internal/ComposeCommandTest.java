@@ -7,14 +7,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import shaded.schism.tools.jackson.databind.JsonNode;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 class ComposeCommandTest {
-    @Test
-    void opensOnlyNetworksThatTheFileOpens(@TempDir Path directory) throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "x-month: 08", "x-mode: !override 0440", "---\nservices: {}"})
+    void opensOnlyNetworksThatTheFileOpens(String rest, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("compose.yaml"), """
                 x-base: &base {extends: {file: "${BASE}", service: base}}
                 services:
@@ -23,9 +25,10 @@ class ComposeCommandTest {
                   open: {internal: false}
                   variable: {internal: "${CLOSED}"}
                   plain:
-                """);
+                  unset: {internal: ~}
+                """ + rest);
         ObjectNode model = Json.plainMapper().readValue("""
-                {"services": {}, "networks": {"open": {}, "variable": {"internal": true}, "plain": {}}}
+                {"services": {}, "networks": {"open": {}, "variable": {"internal": true}, "plain": {}, "unset": {}}}
                 """, ObjectNode.class);
 
         ComposeCommand.restoreInternal(model, ComposeCommand.asWritten(file));
