@@ -33,7 +33,9 @@ import java.util.zip.ZipEntry;
  * and {@link Libc}, are the only Schism code in it, so other code changes do not trigger a rebuild.
  */
 final class SidecarImage {
-    private static final String MODULES = "java.base,java.logging,jdk.unsupported";
+    /** The agent runs on this runtime too, and its Jackson needs {@code java.xml}. */
+    private static final String MODULES = "java.base,java.logging,java.xml,jdk.unsupported";
+
     private static final String HOME = "/opt/shaper";
     private static final String CLASSES = HOME + "/classes";
 
