@@ -15,6 +15,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import shaded.schism.org.apache.commons.io.ByteOrderMark;
 import shaded.schism.org.apache.commons.io.IOUtils;
 import shaded.schism.org.apache.commons.io.input.BOMInputStream;
@@ -23,6 +24,9 @@ import shaded.schism.org.apache.commons.io.input.ReaderInputStream;
 
 /** Opens a user's text, which may be gzipped, and is UTF-8, or UTF-16 with a byte order mark. Stateless. */
 public final class TextFiles {
+    /** Zeros at the very end are left to the caller, because a power failure can leave them in a log. */
+    private static final Pattern INNER_ZERO = Pattern.compile("\\x00[^\\x00]");
+
     private TextFiles() {}
 
     /**
@@ -42,7 +46,7 @@ public final class TextFiles {
         } catch (IOException e) {
             throw new InputException("cannot read " + e.getMessage() + "; check the path", e);
         }
-        if (text.getBuffer().indexOf("\0") >= 0) {
+        if (INNER_ZERO.matcher(text.getBuffer()).find()) {
             throw new InputException(name + " has zero bytes, as UTF-16 and binary files do; save it as UTF-8");
         }
         return text.toString();
