@@ -102,7 +102,7 @@ public final class JetcdStores implements SessionFactory {
      * and the client that replaces this one would log in again.
      */
     private static void logIn(Client client) {
-        var unused = client.getKVClient()
+        var _ = client.getKVClient()
                 .get(bytes("login"))
                 .orTimeout(LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> failure == null) // the workload records an error that persists
