@@ -220,7 +220,7 @@ public final class Waits {
         }
     }
 
-    public static void newThreadsHaveTheirOwnThreadLocals() throws Exception {
+    public static void virtualThreadsHaveTheirOwnThreadLocals() throws Exception {
         ThreadLocal<String> own = new ThreadLocal<>();
         ThreadLocal<String> inherited = new InheritableThreadLocal<>();
         inherited.set("parent");
@@ -232,7 +232,6 @@ public final class Waits {
         try (var pool = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 2; i++) {
                 Thread.startVirtualThread(task).join();
-                Thread.ofPlatform().start(task).join();
                 pool.submit(task).get();
             }
         }

@@ -23,10 +23,13 @@ public final class ThreadCalls {
         return Optional.ofNullable(Strand.require().process.threads.get(thread));
     }
 
-    /** The thread gets a new carrier, because that holds its thread-local values. */
+    /**
+     * A virtual thread gets a new carrier, because that holds its thread-local values. Platform threads share pooled
+     * ones, or a node that keeps restarting a thread would take minutes to be recognized as a busy loop.
+     */
     @Replaces
     public static void start(Thread thread) {
-        startOn(new Carrier(null), thread);
+        startOn(thread.isVirtual() ? new Carrier(null) : null, thread);
     }
 
     /** Starts a thread on a carrier that has not been started, or on a pooled one. */
