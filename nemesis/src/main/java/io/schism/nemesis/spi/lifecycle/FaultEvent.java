@@ -12,12 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonAnyGetter;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonIncludeProperties;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonPropertyOrder;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
  * An event in the life cycle of a planned fault, stored as one line of {@code faults.jsonl}. Immutable.
@@ -29,27 +23,17 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
  * @param targets the targeted nodes
  * @param what the event's type and details
  */
-@JsonPropertyOrder({"id", "event", "time", "planned"})
-public record FaultEvent(
-        @JsonUnwrapped @JsonIncludeProperties({"fault", "variant"})
-        PlannedFault planned,
-
-        long time,
-        String name,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> targets,
-        @JsonUnwrapped Details what) {
+public record FaultEvent(PlannedFault planned, long time, String name, List<Node> targets, Details what) {
     public FaultEvent {
         targets = List.copyOf(targets);
     }
 
-    /** Returns the fault's number in its plan. Scripts rely on each JSON line starting with the ID and the event. */
-    @JsonProperty
+    /** Returns the fault's number in its plan. */
     public int id() {
         return planned.id();
     }
 
     /** Returns the event type, such as {@code begun}. */
-    @JsonProperty
     public String event() {
         return what.event();
     }
@@ -68,11 +52,9 @@ public record FaultEvent(
             Duration at,
             Duration hold,
             long seed,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> parameters,
-
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Trigger on,
-
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Trigger until)
+            Map<String, String> parameters,
+            @Nullable Trigger on,
+            @Nullable Trigger until)
             implements Details {
         @Override
         public String event() {
@@ -91,9 +73,7 @@ public record FaultEvent(
     }
 
     /** A trigger of the fault fired, or the wait for it ended. The message says which trigger, and on what event. */
-    public record Triggered(
-            @JsonProperty("fired") boolean fired,
-            @JsonProperty("message") String message) implements Details {
+    public record Triggered(boolean fired, String message) implements Details {
         @Override
         public String event() {
             return "trigger";
@@ -101,7 +81,7 @@ public record FaultEvent(
     }
 
     /** The fault was skipped, for example because it would have broken the quorum or the run ended first. */
-    public record Skipped(@JsonProperty("reason") String reason) implements Details {
+    public record Skipped(String reason) implements Details {
         @Override
         public String event() {
             return "skipped";
@@ -128,9 +108,8 @@ public record FaultEvent(
      * @param processes the state of each target's process, by node name
      * @param unseen why the state could not be read, or null if it was
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Before(
-            @JsonAnyGetter Map<String, String> processes,
+            Map<String, String> processes,
             @Nullable ProbeResults probes,
             @Nullable String unseen) {
         /** Nothing was read. */
@@ -148,12 +127,7 @@ public record FaultEvent(
      * @param chosen the value of {@link PlannedFault#NODES} that selects the same nodes; empty if the fault takes none
      */
     public record Begun(
-            Duration latency,
-            Duration late,
-            Before before,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> down,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> cut,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> chosen)
+            Duration latency, Duration late, Before before, List<Node> down, List<Link> cut, List<Node> chosen)
             implements Details {
         @Override
         public String event() {
@@ -173,20 +147,10 @@ public record FaultEvent(
                     impact.cut().stream().sorted().toList(),
                     chosen);
         }
-
-        /** Returns the latency in milliseconds, to make the file easier to read. */
-        @JsonProperty
-        public double millis() {
-            return latency.toNanos() / 1e6;
-        }
     }
 
     /** The fault's effect was measured. {@code measurements} holds the values that the message describes. */
-    public record Evidence(
-            @JsonProperty("verified") boolean verified,
-            @JsonProperty("message") String message,
-            @JsonProperty("measurements") Map<String, Object> measurements)
-            implements Details {
+    public record Evidence(boolean verified, String message, Map<String, Object> measurements) implements Details {
         @Override
         public String event() {
             return "evidence";
@@ -207,12 +171,6 @@ public record FaultEvent(
         @Override
         public String event() {
             return "healed";
-        }
-
-        /** Returns the latency in milliseconds, to make the file easier to read. */
-        @JsonProperty
-        public double millis() {
-            return latency.toNanos() / 1e6;
         }
     }
 }

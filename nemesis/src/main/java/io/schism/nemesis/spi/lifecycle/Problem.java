@@ -1,8 +1,5 @@
 package io.schism.nemesis.spi.lifecycle;
 
-import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * A nemesis error, which prevents the run from getting the verdict {@code valid}.
@@ -11,10 +8,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
  * @param kind the type of error
  * @param message the error message
  */
-public record Problem(
-        @JsonIgnore int fault,
-        Kind kind,
-        @JsonProperty("problem") String message) implements FaultEvent.Details {
+public record Problem(int fault, Kind kind, String message) implements FaultEvent.Details {
     @Override
     public String event() {
         return "problem";
@@ -43,7 +37,6 @@ public record Problem(
         }
 
         /** Returns the stable id used in {@code faults.jsonl}. */
-        @JsonValue
         public String id() {
             return id;
         }

@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.tools.jackson.databind.JsonNode;
 
-/** A line of {@code faults.jsonl}. The components that its event lacks are null or empty. */
+/**
+ * A line of {@code faults.jsonl}. The components that its event lacks are null or empty. Scripts rely on each line
+ * starting with the id and the event.
+ */
 public record FaultLine(
         long id,
         String event,
@@ -19,22 +21,22 @@ public record FaultLine(
         @Omissible @Nullable Long hold,
         @Omissible @Nullable Long seed,
         @Omissible Map<String, String> parameters,
-        @Omissible @Nullable JsonNode on,
-        @Omissible @Nullable JsonNode until,
+        @Omissible Map<String, String> on,
+        @Omissible Map<String, String> until,
         @Omissible @Nullable Boolean fired,
         @Omissible String reason,
         @Omissible @Nullable Long latency,
-        @Omissible @Nullable Double millis,
         @Omissible @Nullable Long late,
-        @Omissible @Nullable JsonNode before,
+        @OmittedIfNull @Nullable Map<String, Object> before,
         @Omissible List<String> down,
         @Omissible List<List<String>> cut,
         @Omissible List<String> chosen,
         @Omissible @Nullable Boolean rolledBack,
         @Omissible @Nullable Integer attempts,
+        @Omissible @Nullable Double millis,
         @Omissible @Nullable Boolean verified,
-        @Omissible String message,
-        @Omissible Map<String, Object> measurements,
+        @OmittedIfNull @Nullable String message,
+        @OmittedIfNull @Nullable Map<String, Object> measurements,
         @Omissible String kind,
         @Omissible String problem) {
     public static final StoredFormat<FaultLine> FORMAT = StoredFormat.of(FaultLine.class);

@@ -1,6 +1,5 @@
 package io.schism.results.spi.store;
 
-import io.schism.base.spi.json.Json;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.results.spi.ApplicationEvents;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -32,7 +32,7 @@ final class FaultLog {
 
     /** Adds an event in the form in which it is stored, so that a run sees the same faults as its readers. */
     public void add(FaultEvent event) {
-        Json.read(Json.line(event), FaultLine.class).ifPresent(this::add);
+        add(FaultLines.of(event));
     }
 
     private void add(FaultLine line) {
@@ -72,8 +72,8 @@ final class FaultLog {
                         last.time()),
                 new FaultPeriod.MeasuredEffect(
                         field(evidence, FaultLine::verified),
-                        evidence == null ? "" : evidence.message(),
-                        evidence == null ? Map.of() : evidence.measurements()),
+                        Objects.requireNonNullElse(field(evidence, FaultLine::message), ""),
+                        Objects.requireNonNullElse(field(evidence, FaultLine::measurements), Map.of())),
                 lines.stream()
                         .map(FaultLine::problem)
                         .filter(problem -> !problem.isEmpty())

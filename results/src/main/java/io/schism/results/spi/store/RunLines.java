@@ -2,9 +2,7 @@ package io.schism.results.spi.store;
 
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.spi.crash.CrashPointEntry;
-import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.results.spi.format.CrashPointLine;
-import io.schism.results.spi.format.FaultLine;
 import io.schism.results.spi.format.IncidentLine;
 import io.schism.results.spi.format.ReplicaLine;
 import io.schism.results.spi.format.ResourceLine;
@@ -13,7 +11,6 @@ import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.Resources;
 import java.nio.file.Path;
 import java.util.List;
-import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * The lines of a JSON Lines file of a run, as the values that the program uses. Immutable.
@@ -45,13 +42,6 @@ public final class RunLines<T> {
     /** Returns lines that the version of {@code run.json} covers. */
     static <T> RunLines<T> ofRun(StoredFormat<?> format, Class<T> type) {
         return new RunLines<>(StoredJson.withSameKeys(format, type), false);
-    }
-
-    /** Returns the line of {@code faults.jsonl} for an event. */
-    public static Object faultLine(FaultEvent event) {
-        ObjectNode line = StoredJson.tree(event);
-        var _ = FaultLine.FORMAT.bind(line); // fails if the event has a key that the format lacks
-        return line;
     }
 
     /** Returns the line of a value, for {@link JsonLines} to write. */

@@ -106,19 +106,20 @@ class RunStoreTest {
         List<Node> n4 = List.of(new Node("n4"));
         Impact cut = Impact.cut(n1, Set.of(new Link("n1", "n2")));
         try (JsonLines log = new JsonLines(run.faultsFile())) {
-            log.append(new FaultEvent(kill, 0, "kill one", List.of(), new Planned(kill)));
-            log.append(new FaultEvent(
+            log.append(FaultLines.of(new FaultEvent(kill, 0, "kill one", List.of(), new Planned(kill))));
+            log.append(FaultLines.of(new FaultEvent(
                     kill,
                     6,
                     "kill n4",
                     n4,
-                    new Begun(Duration.ofNanos(3_500_000), Duration.ZERO, Before.UNKNOWN, Impact.down(n4))));
-            log.append(new FaultEvent(kill, 7, "kill n4", n4, new Evidence(true, "4711 is gone", Map.of("pid", 4711))));
-            log.append(new FaultEvent(kill, 16, "kill n4", n4, new Healed(Duration.ZERO, 1)));
-            log.append(new FaultEvent(
-                    pause, 20, "pause n1", n1, new Begun(Duration.ofMillis(1), Duration.ZERO, Before.UNKNOWN, cut)));
-            log.append(new FaultEvent(
-                    pause, 30, "pause n1", n1, new Problem(2, Problem.Kind.NOT_HEALED, "cannot be resumed")));
+                    new Begun(Duration.ofNanos(3_500_000), Duration.ZERO, Before.UNKNOWN, Impact.down(n4)))));
+            log.append(FaultLines.of(
+                    new FaultEvent(kill, 7, "kill n4", n4, new Evidence(true, "4711 is gone", Map.of("pid", 4711)))));
+            log.append(FaultLines.of(new FaultEvent(kill, 16, "kill n4", n4, new Healed(Duration.ZERO, 1))));
+            log.append(FaultLines.of(new FaultEvent(
+                    pause, 20, "pause n1", n1, new Begun(Duration.ofMillis(1), Duration.ZERO, Before.UNKNOWN, cut))));
+            log.append(FaultLines.of(new FaultEvent(
+                    pause, 30, "pause n1", n1, new Problem(2, Problem.Kind.NOT_HEALED, "cannot be resumed"))));
         }
         assertThat(Files.readAllLines(run.faultsFile()))
                 .extracting(line -> line.replace('"', '\''))

@@ -17,8 +17,8 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Begun;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.store.FaultLines;
 import io.schism.results.spi.store.JsonLines;
-import io.schism.results.spi.store.RunLines;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -62,7 +62,7 @@ public final class FaultRecorder implements AutoCloseable {
 
     /** Writes an event to {@code faults.jsonl} alone, so that no checker allows for it. */
     public void log(FaultEvent event) {
-        faults.append(RunLines.faultLine(event));
+        faults.append(FaultLines.of(event));
     }
 
     private void addToHistory(FaultEvent event) {

@@ -3,7 +3,6 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.event.RunEvent.ReplicaObserved;
-import io.schism.base.spi.json.Json;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -12,7 +11,6 @@ import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.control.ProbeResults;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Before;
@@ -29,7 +27,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -167,13 +164,5 @@ class FaultRecorderTest {
                                 "cut",
                                 List.of()),
                         Map.of("id", 1L, "phase", "healed", "name", "kill n2", "targets", List.of("n2")));
-    }
-
-    @Test
-    void storesTheStateBeforeAFaultAsOneObject() {
-        ProbeResults probes = new ProbeResults(Map.of("n1–n2", Optional.of(Duration.ofMillis(4))));
-
-        assertThat(Json.line(new Before(Map.of("n2", "running"), probes, null)))
-                .isEqualTo("{\"n2\":\"running\",\"probes\":{\"n1–n2\":4.0}}");
     }
 }

@@ -5,6 +5,7 @@ import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.Restores;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.spi.cluster.Roles;
+import io.schism.results.spi.format.FaultLine;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
@@ -27,19 +28,13 @@ import java.util.stream.Stream;
  * @param leader the leader at the start of its injection
  */
 public record InjectedFault(PlannedFault planned, FaultPeriod period, List<String> chosen, Optional<String> leader) {
-    /** The part of a line of {@code faults.jsonl} that only a replay needs. */
-    private record Choice(long id, List<String> chosen) {}
-
-    /** The part of such a line that says why a fault was skipped or has failed. */
-    private record Obstacle(long id, String reason, String problem) {}
-
     /** Returns why faults were skipped or failed, by fault ID. */
     static Map<Long, String> obstaclesIn(RunDirectory run) {
         Map<Long, String> obstacles = new HashMap<>();
-        for (Obstacle line : JsonLines.read(run.faultsFile(), Obstacle.class)) {
-            String text = line.reason.isEmpty() ? line.problem : line.reason;
+        for (FaultLine line : JsonLines.read(run.faultsFile(), FaultLine.FORMAT)) {
+            String text = line.reason().isEmpty() ? line.problem() : line.reason();
             if (!text.isEmpty()) {
-                obstacles.putIfAbsent(line.id, text);
+                obstacles.putIfAbsent(line.id(), text);
             }
         }
         return obstacles;
@@ -54,10 +49,10 @@ public record InjectedFault(PlannedFault planned, FaultPeriod period, List<Strin
         Map<Long, PlannedFault> plan =
                 run.readPlan().faults().stream().collect(Collectors.toMap(fault -> (long) fault.id(), fault -> fault));
         Map<Long, List<String>> choices = new HashMap<>();
-        JsonLines.read(run.faultsFile(), Choice.class).stream()
+        JsonLines.read(run.faultsFile(), FaultLine.FORMAT).stream()
                 // A member that has joined for a while may not exist at that time in a replay.
-                .filter(line -> !line.chosen.isEmpty() && info.nodes().containsAll(line.chosen))
-                .forEach(line -> choices.put(line.id, line.chosen));
+                .filter(line -> !line.chosen().isEmpty() && info.nodes().containsAll(line.chosen()))
+                .forEach(line -> choices.put(line.id(), line.chosen()));
         Roles roles =
                 Roles.of(info.nodes(), run.readRoles(), periods, Restores.in(History.of(List.of())), Long.MAX_VALUE);
         return periods.stream()
