@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonCreator;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * One entry of a {@link Plan}. The target nodes are chosen at injection time, using {@link #seed()}.
@@ -212,7 +210,6 @@ public record PlannedFault(
          *
          * @throws UsageException if they name no event
          */
-        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
         public static Trigger of(Map<String, String> fields) {
             Map<String, String> conditions = new TreeMap<>(fields);
             String event = conditions.remove("event");
@@ -223,7 +220,6 @@ public record PlannedFault(
         }
 
         /** Returns the trigger as a plan has it. */
-        @JsonValue
         public Map<String, String> fields() {
             Map<String, String> fields = new LinkedHashMap<>(Map.of("event", event));
             fields.putAll(conditions);

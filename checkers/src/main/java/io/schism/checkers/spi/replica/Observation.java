@@ -3,25 +3,11 @@ package io.schism.checkers.spi.replica;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
-import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 
 /**
  * The response of a node to a query about its own state, or the lack of a response. Times are nanoseconds since the
  * start of the run. Immutable.
  */
-@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-@JsonSubTypes({
-    @JsonSubTypes.Type(value = Observation.Status.class, name = "status"),
-    @JsonSubTypes.Type(value = Observation.StateHash.class, name = "hash"),
-    @JsonSubTypes.Type(value = Observation.AppliedRevision.class, name = "revision"),
-    @JsonSubTypes.Type(value = Observation.MemberList.class, name = "members"),
-    @JsonSubTypes.Type(value = Observation.NoResponse.class, name = "no-response")
-})
 public sealed interface Observation {
     /** Returns the node that was queried. */
     String node();
@@ -36,10 +22,7 @@ public sealed interface Observation {
      * @param responseTime a time after the response arrived or the query timed out
      * @param atRest whether the run was over, with all faults healed and all clients stopped
      */
-    record Timing(
-            @JsonProperty("time") long requestTime,
-            @JsonProperty("responseTime") long responseTime,
-            boolean atRest) {
+    record Timing(long requestTime, long responseTime, boolean atRest) {
         public Timing {
             if (responseTime < requestTime) {
                 throw new IllegalArgumentException("the response time (" + responseTime
@@ -62,12 +45,12 @@ public sealed interface Observation {
      */
     record Status(
             String node,
-            @JsonUnwrapped Timing occasion,
+            Timing occasion,
             boolean coherent,
-            @JsonProperty("isLeader") boolean leads,
+            boolean leads,
             long term,
-            @JsonSetter(nulls = Nulls.SET) @Nullable String vote,
-            @JsonSetter(nulls = Nulls.SET) @Nullable String leader,
+            @Nullable String vote,
+            @Nullable String leader,
             long commit,
             long applied)
             implements Observation {
@@ -87,13 +70,7 @@ public sealed interface Observation {
      * @param base the start of the hashed range, such as etcd's compact revision. Only hashes with the same base are
      *     comparable.
      */
-    record StateHash(
-            String node,
-            @JsonUnwrapped Timing occasion,
-            @JsonProperty("revision") long revision,
-            long base,
-            @JsonProperty("hash") long hash)
-            implements Observation {
+    record StateHash(String node, Timing occasion, long revision, long base, long hash) implements Observation {
         public StateHash {
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(occasion, "occasion");
@@ -107,11 +84,7 @@ public sealed interface Observation {
      * @param applied the index of the last applied entry
      * @param revision the revision after exactly that entry
      */
-    record AppliedRevision(
-            String node,
-            @JsonUnwrapped Timing occasion,
-            long applied,
-            @JsonProperty("revision") long revision) implements Observation {
+    record AppliedRevision(String node, Timing occasion, long applied, long revision) implements Observation {
         public AppliedRevision {
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(occasion, "occasion");
@@ -124,8 +97,7 @@ public sealed interface Observation {
      * @param voters the IDs of the voting members; an ID is never reused
      * @param learners the IDs of the other members
      */
-    record MemberList(String node, @JsonUnwrapped Timing occasion, List<String> voters, List<String> learners)
-            implements Observation {
+    record MemberList(String node, Timing occasion, List<String> voters, List<String> learners) implements Observation {
         public MemberList {
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(occasion, "occasion");
@@ -140,12 +112,7 @@ public sealed interface Observation {
      * @param query the kind of query
      * @param error the error
      */
-    record NoResponse(
-            String node,
-            @JsonUnwrapped Timing occasion,
-            @JsonProperty("request") Query query,
-            @JsonProperty("error") String error)
-            implements Observation {
+    record NoResponse(String node, Timing occasion, Query query, String error) implements Observation {
         public NoResponse {
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(occasion, "occasion");
@@ -157,10 +124,8 @@ public sealed interface Observation {
     /** The kind of a query. */
     enum Query {
         /** A query for a {@link Status}. */
-        @JsonProperty("status")
         STATUS,
         /** A query for a {@link StateHash}. */
-        @JsonProperty("hash")
         HASH
     }
 }

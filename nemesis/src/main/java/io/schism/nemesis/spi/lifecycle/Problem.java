@@ -1,6 +1,5 @@
 package io.schism.nemesis.spi.lifecycle;
 
-
 /**
  * A nemesis error, which prevents the run from getting the verdict {@code valid}.
  *

@@ -8,11 +8,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** A line of {@code incidents.jsonl}: an exit, a lost member or a stall that the nemesis did not cause. */
-@JsonTypeInfo(
-        use = JsonTypeInfo.Id.NAME,
-        include = JsonTypeInfo.As.EXISTING_PROPERTY,
-        property = "type",
-        visible = true)
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = IncidentLine.Failed.class, name = "failed"),
     @JsonSubTypes.Type(value = IncidentLine.Excused.class, name = "excused"),
@@ -27,7 +23,6 @@ public sealed interface IncidentLine {
 
     /** A failure of the system. */
     record Failed(
-            String type,
             long time,
             String kind,
             String signature,
@@ -41,19 +36,18 @@ public sealed interface IncidentLine {
     record Facts(
             @Omissible @Nullable Long exitStatus,
             @Omissible @Nullable Long appliedIndex,
-            @Omissible String lastSnapshot,
+            @OmittedIfNull @Nullable String lastSnapshot,
             @JsonInclude List<LoggedError> errors) {}
 
     /** An error in its log. */
     record LoggedError(String text, boolean duringHeal) {}
 
     /** An incident that a fault explains. */
-    record Excused(String type, long time, String message, Excuse exemption) implements IncidentLine {}
+    record Excused(long time, String message, Excuse exemption) implements IncidentLine {}
 
     /** The rule that excuses an incident, and where and when it applies. */
     record Excuse(StoredCheck.Rule rule, List<String> nodes, long from, long to) {}
 
     /** An incident that the harness or the machine may have caused. */
-    record Inconclusive(String type, long time, @JsonInclude String signature, String message)
-            implements IncidentLine {}
+    record Inconclusive(long time, @JsonInclude String signature, String message) implements IncidentLine {}
 }

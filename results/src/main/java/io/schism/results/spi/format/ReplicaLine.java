@@ -8,11 +8,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
 import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 
 /** A line of {@code replicas.jsonl}: one poll of a node. */
-@JsonTypeInfo(
-        use = JsonTypeInfo.Id.NAME,
-        include = JsonTypeInfo.As.EXISTING_PROPERTY,
-        property = "type",
-        visible = true)
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = ReplicaLine.Status.class, name = "status"),
     @JsonSubTypes.Type(value = ReplicaLine.Hash.class, name = "hash"),
@@ -23,9 +19,16 @@ import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 public sealed interface ReplicaLine {
     StoredFormat<ReplicaLine> FORMAT = StoredFormat.of(ReplicaLine.class);
 
+    String node();
+
+    long time();
+
+    long responseTime();
+
+    boolean atRest();
+
     /** The node's role and log indices. */
     record Status(
-            String type,
             String node,
             long time,
             long responseTime,
@@ -40,27 +43,19 @@ public sealed interface ReplicaLine {
             implements ReplicaLine {}
 
     /** The hash of its state. */
-    record Hash(
-            String type, String node, long time, long responseTime, boolean atRest, long revision, long base, long hash)
+    record Hash(String node, long time, long responseTime, boolean atRest, long revision, long base, long hash)
             implements ReplicaLine {}
 
     /** Its revision at a log index. */
-    record Revision(String type, String node, long time, long responseTime, boolean atRest, long applied, long revision)
+    record Revision(String node, long time, long responseTime, boolean atRest, long applied, long revision)
             implements ReplicaLine {}
 
     /** The members that it knows. */
     record Members(
-            String type,
-            String node,
-            long time,
-            long responseTime,
-            boolean atRest,
-            List<String> voters,
-            List<String> learners)
+            String node, long time, long responseTime, boolean atRest, List<String> voters, List<String> learners)
             implements ReplicaLine {}
 
     /** A poll that failed. */
-    record NoResponse(
-            String type, String node, long time, long responseTime, boolean atRest, String request, String error)
+    record NoResponse(String node, long time, long responseTime, boolean atRest, String request, String error)
             implements ReplicaLine {}
 }

@@ -3,6 +3,7 @@ package io.schism.results.spi.format;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.Texts;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -178,6 +179,20 @@ public final class StoredFormat<T> {
             throw new FormatException("has an invalid value (" + Texts.blankControls(String.valueOf(problem))
                     + "); restore the file, or upgrade Schism");
         }
+    }
+
+    /** Returns the name of an enum's constant in lower case, as most files have it. */
+    public static String nameOf(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Returns the constant that has a stored name, in which a dash may stand for an underscore.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    public static <E extends Enum<E>> E constant(Class<E> type, String name) {
+        return Enum.valueOf(type, name.replace('-', '_').toUpperCase(Locale.ROOT));
     }
 
     /** Returns the words that follow the name of a file whose version is too new. */

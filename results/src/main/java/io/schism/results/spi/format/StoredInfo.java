@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.tools.jackson.databind.JsonNode;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** The content of {@code run.json}. Its version is also that of the files of the run that have none. */
@@ -21,7 +20,7 @@ public record StoredInfo(
         Map<String, String> versions,
         @Omissible @Nullable Boolean unpinnedClients,
         @Omissible String launcher,
-        JsonNode resolved) {
+        Map<String, @Nullable Object> resolved) {
     public static final StoredFormat<StoredInfo> FORMAT =
             StoredFormat.of(StoredInfo.class).amended(StoredInfo::amend);
 

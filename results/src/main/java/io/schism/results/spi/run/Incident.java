@@ -4,25 +4,13 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.Exemption;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
-import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 
 /**
  * Something that happened to the nodes although the nemesis did not do it. One line of {@code incidents.jsonl}.
  * Immutable.
  */
-@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-@JsonSubTypes({
-    @JsonSubTypes.Type(value = Incident.Failed.class, name = "failed"),
-    @JsonSubTypes.Type(value = Incident.Excused.class, name = "excused"),
-    @JsonSubTypes.Type(value = Incident.Inconclusive.class, name = "inconclusive")
-})
 public sealed interface Incident {
     /** Returns when the incident was noticed, in nanoseconds since the start of the run. */
     long time();
@@ -48,7 +36,6 @@ public sealed interface Incident {
             implements Incident {
         public Failed {
             nodes = List.copyOf(nodes);
-            facts = Objects.requireNonNullElse(facts, NodeFacts.NONE);
             log = List.copyOf(log);
         }
 
@@ -76,12 +63,10 @@ public sealed interface Incident {
      * @param lastSnapshot the log line in which a stuck node last reported that it installed a snapshot
      * @param errors the error with which the node exited or, in lock-step, the latest exceptions of all stuck nodes
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     record NodeFacts(
             @Nullable Long exitStatus,
             @Nullable Long appliedIndex,
-            @JsonSetter(nulls = Nulls.SET) @Nullable String lastSnapshot,
-
+            @Nullable String lastSnapshot,
             List<LoggedError> errors) {
         /** No facts. */
         public static final NodeFacts NONE = new NodeFacts(null, null, null, List.of());
@@ -111,7 +96,6 @@ public sealed interface Incident {
             Optional<Long> appliedIndex,
             Optional<Long> exitStatus,
             Optional<String> lastSnapshot,
-
             String signature,
             List<LoggedError> errors,
             List<String> log) {}

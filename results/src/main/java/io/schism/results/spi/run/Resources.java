@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * The resource usage of the nodes and of the harness over time, as stored in {@code resources.jsonl}. Immutable.
@@ -41,7 +40,6 @@ public record Resources(List<Sample> samples) {
      * @param dataBytes the total size of the files in its data directory
      * @param liveHeapBytes the harness's heap after a full collection
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Sample(
             long time,
             String node,

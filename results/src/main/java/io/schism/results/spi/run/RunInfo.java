@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * The parameters of a run, which its directory stores in {@code test.yaml} and {@code run.json}. Immutable.
@@ -45,12 +44,12 @@ public record RunInfo(
         int concurrency,
         long seed,
         Instant started,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant origin,
+        @Nullable Instant origin,
         @Nullable Instant ended,
         List<String> commandLine,
         Map<String, @Nullable Object> configuration,
         Map<String, String> versions,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unpinnedClients) {
+        boolean unpinnedClients) {
     /** The {@link #environment} of a run {@linkplain #inLockStep in lock-step}. */
     public static final String LOCK_STEP = "lock-step";
 
@@ -82,7 +81,6 @@ public record RunInfo(
         if (concurrency < 0) {
             throw new IllegalArgumentException("concurrency (" + concurrency + ") must not be negative");
         }
-        started = Objects.requireNonNullElse(started, Instant.EPOCH);
         commandLine = Secrets.sealCommand(commandLine);
         configuration = Collections.unmodifiableMap(new LinkedHashMap<>(configuration));
         versions = Collections.unmodifiableMap(Secrets.seal(versions));

@@ -1,17 +1,18 @@
 package io.schism.results.spi.store;
 
 import io.schism.base.spi.json.Json;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.format.StoredInfo;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
  * The content of {@code run.json}: what a {@link RunInfo} has beyond the test in {@code test.yaml}.
@@ -19,15 +20,43 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
  * @param launcher the name under which Schism was called; empty if the user's code started the run
  * @param resolved the {@link MergePatch} that turns the options of the test into the configuration of the run
  */
-record InfoFile(
-        @JsonUnwrapped
-        @JsonIgnoreProperties(
-                value = {"commandLine", "configuration"},
-                allowSetters = true)
-        RunInfo run,
+record InfoFile(RunInfo run, String launcher, Map<String, @Nullable Object> resolved) {
+    static final StoredFormat<InfoFile> FORMAT = StoredInfo.FORMAT.as(InfoFile::read, InfoFile::stored);
 
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String launcher,
-        Map<String, @Nullable Object> resolved) {
+    private static InfoFile read(StoredInfo stored) {
+        RunInfo run = new RunInfo(
+                stored.workload(),
+                stored.system(),
+                stored.environment(),
+                stored.nodes(),
+                stored.concurrency(),
+                stored.seed(),
+                Objects.requireNonNullElse(stored.started(), Instant.EPOCH),
+                stored.origin(),
+                stored.ended(),
+                List.of(),
+                Map.of(),
+                stored.versions(),
+                Boolean.TRUE.equals(stored.unpinnedClients()));
+        return new InfoFile(run, stored.launcher(), stored.resolved());
+    }
+
+    private StoredInfo stored() {
+        return new StoredInfo(
+                run.workload(),
+                run.system(),
+                run.environment(),
+                run.nodes(),
+                run.concurrency(),
+                run.seed(),
+                run.started(),
+                run.origin(),
+                run.ended(),
+                run.versions(),
+                run.unpinnedClients() ? Boolean.TRUE : null,
+                launcher,
+                resolved);
+    }
 
     static InfoFile of(RunInfo info, TestSpec test) {
         return of(info, info.commandLine().stream().findFirst().orElse(""), info.configuration(), test);

@@ -1,5 +1,8 @@
 package io.schism.results.spi.store;
 
+import static io.schism.results.spi.format.StoredFormat.constant;
+import static io.schism.results.spi.format.StoredFormat.nameOf;
+
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.format.RoleLine;
@@ -8,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * Reads and writes {@code roles.jsonl}, which has one line per role change, in the order observed. It ends with the
@@ -20,10 +22,17 @@ public final class RoleLog implements AutoCloseable {
             String node,
             @Nullable Role role,
             long term,
+            @Nullable Long snapshots) {}
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long snapshots) {}
-
-    static final RunLines<Line> LINES = RunLines.ofRun(RoleLine.FORMAT, Line.class);
+    static final RunLines<Line> LINES = RunLines.ofRun(RoleLine.FORMAT.as(
+            it -> new Line(
+                    it.time(),
+                    it.node(),
+                    it.role() == null ? null : constant(Role.class, it.role()),
+                    it.term(),
+                    it.snapshots()),
+            it -> new RoleLine(
+                    it.time, null, it.node, it.role == null ? null : nameOf(it.role), it.term, it.snapshots)));
 
     private final JsonLines lines;
 

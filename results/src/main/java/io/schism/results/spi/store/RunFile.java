@@ -7,7 +7,6 @@ import io.schism.results.spi.format.StoredCards;
 import io.schism.results.spi.format.StoredChange;
 import io.schism.results.spi.format.StoredComparison;
 import io.schism.results.spi.format.StoredFormat;
-import io.schism.results.spi.format.StoredInfo;
 import io.schism.results.spi.format.StoredInterim;
 import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.verdict.Failure;
@@ -30,7 +29,7 @@ public final class RunFile<T> {
     public static final RunFile<ChangeReport> CHANGE =
             new RunFile<>(ChangeReport.FILE, StoredChange.FORMAT, ChangeReport.class);
 
-    static final RunFile<InfoFile> INFO = new RunFile<>("run.json", StoredInfo.FORMAT, InfoFile.class);
+    static final RunFile<InfoFile> INFO = new RunFile<>("run.json", InfoFile.FORMAT);
     static final RunFile<VerdictFile> VERDICT = new RunFile<>("verdict.json", StoredVerdict.FORMAT, VerdictFile.class);
     static final RunFile<Cards> CARDS = new RunFile<>("cards.json", StoredCards.FORMAT, Cards.class);
 
@@ -43,8 +42,12 @@ public final class RunFile<T> {
     record Cards(List<Failure.Card> cards) {}
 
     private RunFile(String name, StoredFormat<?> format, Class<T> type) {
+        this(name, StoredJson.withSameKeys(format, type));
+    }
+
+    private RunFile(String name, StoredFormat<T> format) {
         this.name = name;
-        this.format = StoredJson.withSameKeys(format, type);
+        this.format = format;
     }
 
     /** Returns {@code interim.json} as a record with the list {@code violations}. */

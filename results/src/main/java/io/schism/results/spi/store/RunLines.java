@@ -19,17 +19,23 @@ import java.util.List;
  */
 public final class RunLines<T> {
     /** The lines of {@code replicas.jsonl}. */
-    public static final RunLines<Observation> REPLICAS = ofRun(ReplicaLine.FORMAT, Observation.class);
+    public static final RunLines<Observation> REPLICAS =
+            ofRun(ReplicaLine.FORMAT.as(ReplicaLines::observation, ReplicaLines::of));
 
     /** The lines of {@code incidents.jsonl}. */
-    public static final RunLines<Incident> INCIDENTS = ofRun(IncidentLine.FORMAT, Incident.class);
+    public static final RunLines<Incident> INCIDENTS =
+            ofRun(IncidentLine.FORMAT.as(IncidentLines::incident, IncidentLines::of));
 
     /** The lines of {@code resources.jsonl}. */
-    public static final RunLines<Resources.Sample> RESOURCES = ofRun(ResourceLine.FORMAT, Resources.Sample.class);
+    public static final RunLines<Resources.Sample> RESOURCES = ofRun(ResourceLine.FORMAT.as(
+            it -> new Resources.Sample(
+                    it.time(), it.node(), it.memoryBytes(), it.openFiles(), it.dataBytes(), it.liveHeapBytes()),
+            it -> new ResourceLine(
+                    it.time(), it.node(), it.memoryBytes(), it.openFiles(), it.dataBytes(), it.liveHeapBytes())));
 
     /** The lines of {@code crash-points.jsonl}. Each has a version, because several runs can share the file. */
     public static final RunLines<CrashPointEntry> CRASH_POINTS =
-            new RunLines<>(StoredJson.withSameKeys(CrashPointLine.FORMAT, CrashPointEntry.class), true);
+            new RunLines<>(CrashPointLine.FORMAT.as(CrashPointLines::entry, CrashPointLines::of), true);
 
     private final StoredFormat<T> format;
     private final boolean versioned;
@@ -40,8 +46,8 @@ public final class RunLines<T> {
     }
 
     /** Returns lines that the version of {@code run.json} covers. */
-    static <T> RunLines<T> ofRun(StoredFormat<?> format, Class<T> type) {
-        return new RunLines<>(StoredJson.withSameKeys(format, type), false);
+    static <T> RunLines<T> ofRun(StoredFormat<T> format) {
+        return new RunLines<>(format, false);
     }
 
     /** Returns the line of a value, for {@link JsonLines} to write. */

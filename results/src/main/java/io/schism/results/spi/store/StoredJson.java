@@ -53,7 +53,7 @@ public final class StoredJson {
     }
 
     /** Returns the JSON of a value as a tree. */
-    static ObjectNode tree(Object value) {
+    public static ObjectNode tree(Object value) {
         return EXACT.valueToTree(value);
     }
 
@@ -64,6 +64,11 @@ public final class StoredJson {
     public static <S, T> StoredFormat<T> withSameKeys(StoredFormat<S> format, Class<T> type) {
         return format.as(
                 stored -> MAPPER.convertValue(format.members(stored), type), value -> format.bind(tree(value)));
+    }
+
+    /** Parses a verdict id. An unrecognized id yields {@link Verdict#UNKNOWN}, never {@link Verdict#VALID}. */
+    public static Verdict verdict(String id) {
+        return VerdictFile.verdict(id);
     }
 
     interface OperationMembers {

@@ -12,6 +12,7 @@ import io.schism.cli.Main;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.workloads.Workload;
@@ -444,14 +445,14 @@ class CheckCommandTest {
 
         JsonLines.add(
                 run.resolve("incidents.jsonl"),
-                new Incident.Failed(
+                RunLines.INCIDENTS.line(new Incident.Failed(
                         1,
                         SystemFailure.CRASH,
                         "panic",
                         List.of("n1"),
                         "n1 exited",
                         Incident.NodeFacts.NONE,
-                        List.of()));
+                        List.of())));
         CommandRun check = CommandRun.of("check", run.toString());
 
         assertThat(check.exit()).isOne();

@@ -3,7 +3,6 @@ package io.schism.core.spi.run;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Recording;
 import io.schism.core.spi.run.Replayer.Trial;
@@ -16,8 +15,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +26,7 @@ import java.util.function.Consumer;
  * resumes. Thread-safe.
  */
 public final class TrialRunner {
-    private static final StoredFormat<Logged> LOGGED = StoredJson.withSameKeys(TrialLine.FORMAT, Logged.class);
+    private static final StoredFormat<Logged> LOGGED = TrialLine.FORMAT.as(Logged::of, Logged::line);
 
     private final Consumer<String> progress;
     private final Optional<Duration> budget;
@@ -39,39 +36,29 @@ public final class TrialRunner {
     private volatile boolean stopped;
 
     /** A line of the log. */
-    private record Logged(
-            String key,
-            Finding finding,
-            Verdict verdict,
-            String reason,
-            String divergence,
-            String directory,
-            Map<String, Object> details) {
-        Logged {
-            Objects.requireNonNull(finding, "finding");
-            Objects.requireNonNull(verdict, "verdict");
+    private record Logged(String key, Trial trial) {
+        static Logged of(TrialLine line) {
+            return new Logged(
+                    line.key(),
+                    new Trial(
+                            StoredFormat.constant(Finding.class, line.finding()),
+                            StoredJson.verdict(line.verdict()),
+                            line.reason(),
+                            Optional.of(line.divergence()).filter(text -> !text.isEmpty()),
+                            Optional.empty(),
+                            List.of(),
+                            line.details()));
         }
 
-        static Logged of(String key, Trial trial) {
-            return new Logged(
+        TrialLine line() {
+            return new TrialLine(
                     key,
-                    trial.finding(),
-                    trial.verdict(),
+                    StoredFormat.nameOf(trial.finding()),
+                    trial.verdict().id(),
                     trial.reason(),
                     trial.divergence().orElse(""),
                     trial.directory().map(Path::toString).orElse(""),
                     trial.details());
-        }
-
-        Trial trial() {
-            return new Trial(
-                    finding,
-                    verdict,
-                    reason,
-                    Optional.of(divergence).filter(text -> !text.isEmpty()),
-                    Optional.empty(),
-                    List.of(),
-                    details);
         }
     }
 
@@ -124,7 +111,7 @@ public final class TrialRunner {
         }
         Trial trial = recording.play(binary);
         if (!stopped || trial.finding() == Finding.FAILED) { // a trial that was cut short proves nothing else
-            append(Logged.of(key, trial));
+            append(new Logged(key, trial));
         }
         progress.accept("%s %4d s  %s"
                 .formatted(label, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start), trial.describe()));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 record TrialLog(List<Event> events, List<RoleChange> roles, boolean over, String problem, Consistency consistency) {
     private static final String NAME = "trials.json";
-    private static final StoredFormat<TrialLog> FORMAT = StoredJson.withSameKeys(TrialsFile.FORMAT, TrialLog.class);
+    private static final StoredFormat<TrialLog> FORMAT = TrialsFile.FORMAT.as(TrialLog::of, TrialLog::stored);
 
     /**
      * A leader fault on the clock of the run, and whether it caused an election.
@@ -44,6 +44,38 @@ record TrialLog(List<Event> events, List<RoleChange> roles, boolean over, String
                     ? Stream.empty()
                     : Stream.of(new InjectedStall(stall, Duration.ofNanos(stallNanos), 1, election ? 1 : 0));
         }
+    }
+
+    private static TrialLog of(TrialsFile file) {
+        var events = file.events().stream()
+                .map(it -> new Event(
+                        it.from(),
+                        it.until(),
+                        named(InjectedStall.Kind.class, it.stall()),
+                        it.stallNanos(),
+                        it.election()));
+        var roles = file.roles().stream()
+                .map(it -> new RoleChange(it.node(), it.since(), it.time(), named(Role.class, it.role()), it.term()));
+        TrialsFile.Consistency checked = file.consistency();
+        var consistency =
+                new Consistency(StoredJson.verdict(checked.verdict()), checked.reason(), checked.operations());
+        return new TrialLog(events.toList(), roles.toList(), file.over(), file.problem(), consistency);
+    }
+
+    private TrialsFile stored() {
+        var faults = events.stream()
+                .map(it -> new TrialsFile.Event(
+                        it.from, it.until, named(TrialsFile.Stall.class, it.stall), it.stallNanos, it.election));
+        var changes = roles.stream()
+                .map(it -> new TrialsFile.RoleChange(
+                        it.node(), it.since(), it.time(), named(TrialsFile.Role.class, it.role()), it.term()));
+        var checked =
+                new TrialsFile.Consistency(consistency.verdict().id(), consistency.reason(), consistency.operations());
+        return new TrialsFile(faults.toList(), changes.toList(), over, problem, checked);
+    }
+
+    private static <E extends Enum<E>> @Nullable E named(Class<E> type, @Nullable Enum<?> namesake) {
+        return namesake == null ? null : Enum.valueOf(type, namesake.name());
     }
 
     void write(Path directory) {

@@ -10,7 +10,7 @@ import shaded.schism.tools.jackson.databind.JsonNode;
  *
  * @param run what the viewer plays
  */
-public record StoredRecording(String software, JsonNode run, String verdict, List<State> moments, List<Request> calls) {
+public record StoredRecording(String software, Object run, String verdict, List<State> moments, List<Request> calls) {
     public static final StoredFormat<StoredRecording> FORMAT =
             StoredFormat.of(StoredRecording.class).amended(recording -> recording.remove("lines"));
 

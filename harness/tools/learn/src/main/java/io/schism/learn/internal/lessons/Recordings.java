@@ -1,5 +1,8 @@
 package io.schism.learn.internal.lessons;
 
+import static io.schism.results.spi.format.StoredFormat.constant;
+import static io.schism.results.spi.format.StoredFormat.nameOf;
+
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.json.JsonStreams;
@@ -7,12 +10,14 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
+import io.schism.core.spi.run.LockStepService.Call;
 import io.schism.core.spi.run.LockStepService.Moment;
 import io.schism.learn.internal.format.StoredRecording;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.results.spi.format.FormatException;
 import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.run.RecordedCall.Ending;
 import io.schism.results.spi.store.StoredJson;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -36,7 +41,7 @@ import shaded.schism.tools.jackson.core.JacksonException;
  */
 public final class Recordings {
     private static final StoredFormat<Recorded> FORMAT =
-            StoredJson.withSameKeys(StoredRecording.FORMAT, Recorded.class);
+            StoredRecording.FORMAT.as(Recordings::recorded, Recordings::stored);
 
     private final LessonCatalog catalog;
     private final Plugins plugins;
@@ -50,13 +55,46 @@ public final class Recordings {
      * @param moments the cluster after each step, without its waiting messages
      * @param calls the history of a schedule
      */
-    public record Recorded(
-            String software, Object run, Verdict verdict, List<Moment> moments, List<LockStepService.Call> calls) {}
+    public record Recorded(String software, Object run, Verdict verdict, List<Moment> moments, List<Call> calls) {}
 
     /** Creates the recordings of a catalog. Those that are missing are made with the given plug-ins. */
     public Recordings(LessonCatalog catalog, Plugins plugins) {
         this.catalog = catalog;
         this.plugins = plugins;
+    }
+
+    private static Recorded recorded(StoredRecording stored) {
+        var moments = stored.moments().stream()
+                .map(at -> new Moment(at.timers(), List.of(), at.down(), at.cut(), at.clock()));
+        var calls = stored.calls().stream()
+                .map(it -> new Call(
+                        it.node(),
+                        it.from(),
+                        it.to(),
+                        constant(Ending.class, it.ending()),
+                        it.f(),
+                        it.request(),
+                        it.response()));
+        return new Recorded(
+                stored.software(),
+                stored.run(),
+                StoredJson.verdict(stored.verdict()),
+                moments.toList(),
+                calls.toList());
+    }
+
+    private static StoredRecording stored(Recorded recorded) {
+        var moments = recorded.moments.stream()
+                .map(at -> new StoredRecording.State(at.timers(), List.of(), at.down(), at.cut(), at.clock()));
+        var calls = recorded.calls.stream()
+                .map(it -> new StoredRecording.Request(
+                        it.node(), it.from(), it.to(), nameOf(it.ending()), it.f(), it.request(), it.response()));
+        return new StoredRecording(
+                recorded.software,
+                StoredJson.tree(recorded.run),
+                recorded.verdict.id(),
+                moments.toList(),
+                calls.toList());
     }
 
     /** Returns the name of a schedule's recording, which does not depend on its comments. */

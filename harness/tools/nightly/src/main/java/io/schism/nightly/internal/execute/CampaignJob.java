@@ -1,8 +1,5 @@
 package io.schism.nightly.internal.execute;
 
-import static io.schism.nightly.internal.store.StoredTests.checked;
-import static io.schism.results.spi.store.StoredJson.withSameKeys;
-
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.json.Json;
@@ -13,6 +10,7 @@ import io.schism.nightly.internal.process.Runner;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.Purpose;
+import io.schism.nightly.internal.store.StoredTests;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.JsonLines;
@@ -23,7 +21,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A place for one run at a time. It notes what its run is for, so that a campaign that is resumed after {@code kill -9}
@@ -36,11 +33,32 @@ record CampaignJob(Runner runner, CampaignDirectory directory) {
 
     /** An attempt that has started. Once stored, it is untrusted, so never execute it. */
     record Assignment(Purpose purpose, PlannedRun planned, Instant started) {
-        static final StoredFormat<Assignment> FORMAT = withSameKeys(
-                checked(
-                        ResumeFiles.Assignment.FORMAT,
-                        job -> Stream.of(job.planned().test())),
-                Assignment.class);
+        static final StoredFormat<Assignment> FORMAT =
+                ResumeFiles.Assignment.FORMAT.as(Assignment::of, Assignment::stored);
+
+        private static Assignment of(ResumeFiles.Assignment stored) {
+            ResumeFiles.Planned it = stored.planned();
+            var planned = new PlannedRun(
+                    it.target(),
+                    it.workload(),
+                    it.faults(),
+                    it.command(),
+                    StoredTests.read(it.test()),
+                    it.extensible());
+            return new Assignment(Purpose.of(stored.purpose()), planned, stored.started());
+        }
+
+        private ResumeFiles.Assignment stored() {
+            PlannedRun it = planned;
+            var run = new ResumeFiles.Planned(
+                    it.target(),
+                    it.workload(),
+                    it.faults(),
+                    it.command(),
+                    it.test().toMap(),
+                    it.extensible());
+            return new ResumeFiles.Assignment(purpose.stored(), run, started);
+        }
 
         boolean isOf(CampaignRun run) {
             return run.purpose().equals(purpose) && run.started().equals(started);

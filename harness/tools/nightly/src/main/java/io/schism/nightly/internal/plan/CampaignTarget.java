@@ -36,7 +36,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * A campaign target: one version of a system in one environment. Immutable.
@@ -64,9 +63,9 @@ public record CampaignTarget(
         Map<String, String> leftOut,
         String exploredAs,
         PinnedBuilds builds,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String software,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Cause> causes,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Object> lockStep) {
+        String software,
+        Map<String, Cause> causes,
+        Map<String, Object> lockStep) {
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     public static final String NOT_SELECTED = "not selected in nightly.yaml";
 

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * The build that a target tests and the reference that it is compared with, as they were when the campaign was planned.
@@ -37,7 +36,7 @@ public record PinnedBuilds(
         boolean released,
         boolean identical,
         String problem,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Upgrade upgrade) {
+        @Nullable Upgrade upgrade) {
     /** The builds of a target that is not probed, or whose programs are in the user's images. */
     public static final PinnedBuilds UNKNOWN = new PinnedBuilds(Build.UNKNOWN, Build.UNKNOWN, "", false, false, "");
 

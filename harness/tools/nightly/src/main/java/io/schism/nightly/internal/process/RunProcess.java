@@ -1,8 +1,5 @@
 package io.schism.nightly.internal.process;
 
-import static io.schism.nightly.internal.store.StoredTests.checked;
-import static io.schism.results.spi.store.StoredJson.withSameKeys;
-
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.json.Json;
@@ -15,6 +12,7 @@ import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.format.ResumeFiles;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.FullDisk;
+import io.schism.nightly.internal.store.StoredTests;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -41,7 +39,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
@@ -100,11 +97,11 @@ public final class RunProcess implements Runner {
      * adopt the run's outcome.
      */
     record StartedRun(long pid, Instant at, List<String> command, TestSpec test) {
-        static final StoredFormat<StartedRun> FORMAT =
-                withSameKeys(checked(ResumeFiles.Running.FORMAT, run -> Stream.of(run.test())), StartedRun.class);
+        static final StoredFormat<StartedRun> FORMAT = ResumeFiles.Running.FORMAT.as(
+                run -> new StartedRun(run.pid(), run.at(), run.command(), StoredTests.read(run.test())),
+                run -> new ResumeFiles.Running(run.pid, run.at, run.command, run.test.toMap()));
 
         StartedRun {
-            Objects.requireNonNull(test, "test");
             Objects.requireNonNull(at, "at");
         }
 

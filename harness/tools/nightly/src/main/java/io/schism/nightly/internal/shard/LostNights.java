@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.base.InputException;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.json.Json;
+import io.schism.nightly.internal.format.CallerFiles.Caller;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
@@ -26,18 +27,16 @@ final class LostNights {
     /** A caller that has not seen its cluster for this long no longer counts as running beside this one. */
     private static final Duration SILENCE = Duration.ofMinutes(2);
 
+    private LostNights() {}
+
     /**
-     * The last sign of life of a scheduled caller.
+     * Stores a sign of life of a scheduled caller.
      *
      * @param reported whether it has exited with a verdict or an error
      */
-    record Caller(String node, Instant seen, boolean reported) {
-        void write(CampaignDirectory state) {
-            state.write(FILE, Json.line(CallerFormats.CALLER.write(this)) + "\n");
-        }
+    static void checkIn(CampaignDirectory state, String node, Instant now, boolean reported) {
+        state.write(FILE, Json.line(Caller.FORMAT.write(new Caller(node, now, reported))) + "\n");
     }
-
-    private LostNights() {}
 
     /**
      * Writes the reports of the scheduled campaigns that have ended, which nobody resumes, and removes their states. A
@@ -49,9 +48,10 @@ final class LostNights {
     static void close(CampaignDirectory own, Instant now, Consumer<CampaignDirectory> salvage) {
         try {
             for (Path path : DirectoryTree.entries(own.path().resolve("..").normalize())) {
-                Optional<Caller> gone = JsonLines.readFirst(path.resolve(FILE), CallerFormats.CALLER)
+                Optional<Caller> gone = JsonLines.readFirst(path.resolve(FILE), Caller.FORMAT)
                         .filter(caller -> !path.equals(own.path())
-                                && (caller.reported || caller.seen.plus(SILENCE).isBefore(now)));
+                                && (caller.reported()
+                                        || caller.seen().plus(SILENCE).isBefore(now)));
                 if (gone.isPresent()) {
                     close(CampaignDirectory.at(path), gone.get(), own, salvage);
                 }
@@ -64,14 +64,14 @@ final class LostNights {
     private static void close(
             CampaignDirectory other, Caller caller, CampaignDirectory own, Consumer<CampaignDirectory> salvage)
             throws IOException {
-        if (caller.reported) {
+        if (caller.reported()) {
             // It may have exited with an error before its merge. Its Job has failed for that.
             var _ = trySalvage(other, salvage);
         } else {
             addLoss(other, "its caller was lost");
             addLoss(
                     own,
-                    "the earlier campaign " + other.name() + " was lost with its caller on node " + caller.node
+                    "the earlier campaign " + other.name() + " was lost with its caller on node " + caller.node()
                             + trySalvage(other, salvage));
         }
         RemoteShards.discard(other);

@@ -273,7 +273,7 @@ public final class RemoteShards implements AutoCloseable {
     public void checkIn(String node, boolean reported) {
         scheduled = true;
         if (Files.exists(state.path().resolve(SETTINGS_FILE))) {
-            new LostNights.Caller(node, Instant.now(), reported).write(state);
+            LostNights.checkIn(state, node, Instant.now(), reported);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.store;
 
+import io.schism.results.spi.format.CampaignLine;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
 
@@ -28,4 +29,22 @@ public sealed interface Purpose {
      * @param number its position in the plan, counted from 1
      */
     record Planned(int number) implements Purpose {}
+
+    /** Returns the purpose that a file states. */
+    static Purpose of(CampaignLine.Purpose stored) {
+        return switch (stored) {
+            case CampaignLine.Canary _ -> new Canary();
+            case CampaignLine.Regression it -> new Regression(it.target(), it.file(), it.sha256());
+            case CampaignLine.Planned it -> new Planned(it.number());
+        };
+    }
+
+    /** The inverse of {@link #of}. */
+    default CampaignLine.Purpose stored() {
+        return switch (this) {
+            case Canary _ -> new CampaignLine.Canary();
+            case Regression it -> new CampaignLine.Regression(it.target, it.file, it.sha256);
+            case Planned it -> new CampaignLine.Planned(it.number);
+        };
+    }
 }

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.store;
 import io.schism.base.spi.input.InputValue;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -14,6 +15,12 @@ public final class StoredTests {
             TestKey.all().stream().map(TestKey::name).toList();
 
     private StoredTests() {}
+
+    /** Returns a stored test, or throws an exception if it has an unknown key. */
+    public static TestSpec read(Map<String, Object> test) {
+        InputValue.of("the test", test).requireKeysAmong(KEYS);
+        return TestSpec.fromMap(test);
+    }
 
     /** Returns a format that refuses a record if one of its tests has an unknown key. */
     public static <S> StoredFormat<S> checked(StoredFormat<S> format, Function<S, Stream<Map<String, Object>>> tests) {

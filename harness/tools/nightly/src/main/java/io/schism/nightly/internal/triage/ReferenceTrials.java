@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.triage;
 
-import static io.schism.results.spi.store.StoredJson.withSameKeys;
 
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
@@ -82,7 +81,8 @@ public final class ReferenceTrials {
     /** Which faults the trials play. It is stored, because trials of different faults must not be added up. */
     public record Choice(boolean excerpt) {
         public static final String FILE = "choice.json";
-        static final StoredFormat<Choice> FORMAT = withSameKeys(ResumeFiles.Choice.FORMAT, Choice.class);
+        static final StoredFormat<Choice> FORMAT =
+                ResumeFiles.Choice.FORMAT.as(it -> new Choice(it.excerpt()), it -> new ResumeFiles.Choice(it.excerpt));
     }
 
     /** One failure and its trials so far. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ class RunRecorderTest {
 
         JsonLines.add(
                 RunStore.open(run).incidentsFile(),
-                new Incident.Inconclusive(1, "node not ready", "n2 did not become ready"));
+                RunLines.INCIDENTS.line(new Incident.Inconclusive(1, "node not ready", "n2 did not become ready")));
 
         assertThat(RunRecorder.hasUndecidedIncident(run)).isTrue();
     }

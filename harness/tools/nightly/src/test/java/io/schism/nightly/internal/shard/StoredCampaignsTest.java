@@ -9,6 +9,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.budget.CampaignShard;
+import io.schism.nightly.internal.format.CallerFiles;
 import io.schism.nightly.internal.format.ShardFile;
 import io.schism.nightly.internal.format.StoredSamples;
 import io.schism.nightly.internal.format.SummaryFile;
@@ -199,7 +200,7 @@ class StoredCampaignsTest {
                         CallerFormats.SETTINGS, "{\"options\":\"--shards 2 --seed 1\"}",
                         CallerFormats.JOB, "{\"name\":\"schism-night\",\"context\":\"ci\",\"namespace\":\"test\"}",
                         CallerFormats.PATHS, "{\"aliases\":{\"/work/nightly.yaml\":\"nightly.yaml\"}}",
-                        CallerFormats.CALLER,
+                        CallerFiles.Caller.FORMAT,
                                 "{\"node\":\"a\",\"seen\":\"2027-01-05T15:05:04.319Z\",\"reported\":true}",
                         CallerFormats.LOST_NODE, "{\"name\":\"b\"}",
                         CallerFormats.LOSS, "{\"clause\":\"its caller was lost\"}")

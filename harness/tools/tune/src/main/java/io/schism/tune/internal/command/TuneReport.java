@@ -359,8 +359,7 @@ final class TuneReport {
     }
 
     String json() {
-        return Json.line(StoredJson.withSameKeys(ResultFormats.TUNING, Object.class)
-                        .write(data())) + "\n";
+        return Json.line(ResultFormats.TUNING.write(StoredJson.tree(data()))) + "\n";
     }
 
     private Map<String, @Nullable Object> data() {
