@@ -244,7 +244,7 @@ public final class Explorer {
         return result.comparison().stream()
                 .flatMap(comparison -> comparison.old().stream())
                 .map(old -> old.describeAnomalies() + " in " + Formats.count(old.episodes(), "episode") + " ("
-                        + old.describeCause() + "; " + old.reproducer() + ")")
+                        + old.describeCause() + "; " + old.reproducerName() + ")")
                 .toList();
     }
 

@@ -7,7 +7,7 @@ import io.schism.base.spi.json.Json;
 import io.schism.lockstep.NodeIsolation;
 import io.schism.lockstep.toy.ToyStore;
 import io.schism.results.spi.comparison.ReferenceComparison;
-import io.schism.results.spi.store.StoredJson;
+import io.schism.results.spi.store.RunFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,11 +108,9 @@ class ExplorerIT {
         assertThat(Files.readString(run.resolve("report.html")))
                 .contains("Comparison with the reference", "old-1.schedule")
                 .doesNotContain("Worst new violation");
-        ReferenceComparison comparison = StoredJson.readFile(
-                        run.resolve(ReferenceComparison.FILE), ReferenceComparison.class)
-                .orElseThrow();
+        ReferenceComparison comparison = RunFile.COMPARISON.read(run).orElseThrow();
         assertThatThrownBy(() -> Explorer.of(new Forgetful()).runs(directory).replay(run.resolve("old-1.schedule")))
-                .hasMessageContaining(comparison.old().get(0).message());
+                .hasMessageContaining(comparison.old().get(0).lead().message());
         assertThatThrownBy(oneEpisode(NodeIsolation.ON_FAILURE, "amnesia").against(release)::explore)
                 .hasMessageStartingWith("INVALID");
     }

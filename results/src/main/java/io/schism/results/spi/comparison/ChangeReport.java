@@ -4,7 +4,6 @@ import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Trials;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * What a lock-step search has learned about the change between the reference and the tested build. Stored as
@@ -56,7 +55,7 @@ public record ChangeReport(
             long continuations,
             SideBySide builds,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Response response) {}
+            @Nullable Response response) {}
 
     /**
      * A confirmed difference in what a client receives.

@@ -1,5 +1,6 @@
 package io.schism.results.spi.comparison;
 
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.verdict.Assessment;
 import java.util.List;
 
@@ -20,8 +21,8 @@ public record ReferenceComparison(
         long oldEpisodes,
         long slipped,
         long undecidedEpisodes,
-        List<ListedFailure> old,
-        List<ListedFailure> undecided) {
+        List<Finding> old,
+        List<Finding> undecided) {
     /** The name of the file in a run directory. */
     public static final String FILE = "comparison.json";
 

@@ -69,8 +69,8 @@ public record ChangeAnswer(String label, String title, String text, List<String>
     static ChangeAnswer newFailures(RunVerdict verdict, ReferenceComparison comparison) {
         Optional<Failure> found = newFailure(verdict, comparison);
         List<String> undecided = comparison.undecided().stream()
-                .map(finding -> "undecided: " + finding.describeAnomalies() + " (" + finding.reproducer() + "); "
-                        + finding.comparison().describe())
+                .map(finding -> "undecided: " + finding.describeAnomalies() + " (" + finding.reproducerName() + "); "
+                        + finding.lead().comparison().describe())
                 .toList();
         String episodes = Formats.count(comparison.episodes(), "episode");
         String text;

@@ -1,12 +1,11 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
-import io.schism.results.spi.comparison.ListedFailure;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.verdict.RunVerdict;
-import io.schism.results.spi.verdict.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,23 +28,21 @@ record ComparisonSection(ChangeSummary change, List<Row> rows) {
                 .read(directory.path())
                 .map(comparison -> new ComparisonSection(
                         ChangeSummary.of(info, verdict, directory.path(), comparison),
-                        Stream.concat(
-                                        rows(Status.UNDECIDED, comparison.undecided()),
-                                        rows(Status.OLD, comparison.old()))
+                        Stream.concat(comparison.undecided().stream(), comparison.old().stream())
+                                .map(ComparisonSection::row)
                                 .toList()));
     }
 
-    private static Stream<Row> rows(Status status, List<ListedFailure> findings) {
-        return findings.stream()
-                .map(finding -> new Row(
-                        status.id(),
-                        finding.describeCause(),
-                        finding.describeAnomalies(),
-                        Formats.count(finding.episodes()),
-                        finding.message(),
-                        finding.comparison().describe(),
-                        finding.reproducer(),
-                        Formats.count(finding.steps(), "step")));
+    private static Row row(Finding finding) {
+        return new Row(
+                finding.status().id(),
+                finding.describeCause(),
+                finding.describeAnomalies(),
+                Formats.count(finding.episodes()),
+                finding.lead().message(),
+                finding.lead().comparison().describe(),
+                finding.reproducerName(),
+                Formats.count(finding.steps(), "step"));
     }
 
     /** Without a change, the old failures are the result of the search. */

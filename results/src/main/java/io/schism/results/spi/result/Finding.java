@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +32,8 @@ import java.util.stream.Stream;
  *     a stale read. Not empty.
  * @param episodes the number of episodes of a search that had it; 1 in real time
  * @param diagnosis its cause, and what it needs
+ * @param steps the length of its reproducer, if that is a schedule that a search has listed; otherwise 0
+ * @param caveat such as {@code known up to 3.7.5}, if the tested version is newer than its known bug; otherwise empty
  */
 public record Finding(
         String id,
@@ -41,7 +44,9 @@ public record Finding(
         Optional<Path> reproducer,
         List<Anomaly> anomalies,
         long episodes,
-        Diagnosis diagnosis) {
+        Diagnosis diagnosis,
+        int steps,
+        String caveat) {
     /** The step of {@link #WORST_FIRST} that ranks by {@link #risk}, and then by the harm that was seen. */
     public static final Comparator<Finding> MOST_HARMFUL =
             Comparator.comparing(Finding::risk).thenComparing(Finding::harm);
@@ -76,12 +81,43 @@ public record Finding(
                 reproducer,
                 failures.stream().map(Failure::anomaly).distinct().toList(),
                 1,
-                Diagnosis.of(failures.get(0).anomaly(), Optional.empty(), "", new Needs(List.of(), Map.of(), false)));
+                Diagnosis.of(failures.get(0).anomaly(), Optional.empty(), "", new Needs(List.of(), Map.of(), false)),
+                0,
+                "");
     }
 
     /** Returns the finding of the failures of one run that share an id. */
     public static Finding of(Decision decision, TestTarget target, Harm harm) {
         return new Finding(decision.id(), target, decision.status(), harm, decision.failures(), Optional.empty());
+    }
+
+    /**
+     * Returns the finding of a cause that a run has continued past. The run's files have neither its id nor its target.
+     *
+     * @param example its most harmful failure, which counts the episodes that had any
+     * @param reproducer relative to the run directory
+     */
+    public static Finding passedOver(
+            Status status,
+            Failure example,
+            List<Anomaly> otherAnomalies,
+            Optional<Path> reproducer,
+            int steps,
+            String caveat,
+            Diagnosis diagnosis) {
+        return new Finding(
+                "",
+                new TestTarget("", "", "", false),
+                status,
+                Harm.of(example.anomaly()),
+                List.of(example),
+                reproducer,
+                Stream.concat(Stream.of(example.anomaly()), otherAnomalies.stream())
+                        .toList(),
+                example.count(),
+                diagnosis,
+                steps,
+                caveat);
     }
 
     /** Returns the harm of a failure, by its evidence in the result of its run if that lists any. */
@@ -162,8 +198,23 @@ public record Finding(
                 : harm;
     }
 
+    /** Returns the id of its known bug with the caveat, or {@code unexplained}. */
+    public String describeCause() {
+        return explained() ? bug() + (caveat.isEmpty() ? "" : " (" + caveat + ")") : "unexplained";
+    }
+
+    /** Returns the ids of its anomalies, separated by commas. */
+    public String describeAnomalies() {
+        return anomalies.stream().map(Anomaly::id).collect(Collectors.joining(", "));
+    }
+
+    /** Returns the path of its reproducer, or an empty string. */
+    public String reproducerName() {
+        return reproducer.map(Path::toString).orElse("");
+    }
+
     /** Returns a copy with a reproducer. */
     public Finding withReproducer(Optional<Path> file) {
-        return new Finding(id, target, status, harm, failures, file, anomalies, episodes, diagnosis);
+        return new Finding(id, target, status, harm, failures, file, anomalies, episodes, diagnosis, steps, caveat);
     }
 }

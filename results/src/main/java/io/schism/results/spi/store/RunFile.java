@@ -4,8 +4,6 @@ import io.schism.base.spi.json.Json;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.format.StoredCards;
-import io.schism.results.spi.format.StoredChange;
-import io.schism.results.spi.format.StoredComparison;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.StoredInterim;
 import io.schism.results.spi.format.StoredVerdict;
@@ -23,11 +21,10 @@ import shaded.schism.tools.jackson.databind.node.ObjectNode;
 public final class RunFile<T> {
     /** The old and the undecided failures of a search. */
     public static final RunFile<ReferenceComparison> COMPARISON =
-            new RunFile<>(ReferenceComparison.FILE, StoredComparison.FORMAT, ReferenceComparison.class);
+            new RunFile<>(ReferenceComparison.FILE, ComparisonFormats.COMPARISON);
 
     /** What a search has learned about a change. */
-    public static final RunFile<ChangeReport> CHANGE =
-            new RunFile<>(ChangeReport.FILE, StoredChange.FORMAT, ChangeReport.class);
+    public static final RunFile<ChangeReport> CHANGE = new RunFile<>(ChangeReport.FILE, ComparisonFormats.CHANGE);
 
     static final RunFile<InfoFile> INFO = new RunFile<>("run.json", InfoFile.FORMAT);
     static final RunFile<VerdictFile> VERDICT = new RunFile<>("verdict.json", StoredVerdict.FORMAT, VerdictFile.class);

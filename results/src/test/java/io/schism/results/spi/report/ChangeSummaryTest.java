@@ -2,21 +2,21 @@ package io.schism.results.spi.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.logtext.LogFormat;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -26,28 +26,25 @@ import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.verdict.Trials;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ChangeSummaryTest {
     private static final String HOSTILE = "<img src=x>|\n# [a](b)\u001b[2J";
     private static final Anomaly LOST = Anomaly.of("lost-write");
-    private static final ListedFailure LISTED = new ListedFailure(
-            LOST,
-            1,
-            "lost",
-            "1.schedule",
-            3,
+    private static final Finding LISTED = Finding.passedOver(
+            Status.UNDECIDED,
+            new Failure("", LOST, "", 1, "lost").withComparison(ReferenceEvidence.Sampled.PENDING),
             List.of(),
+            Optional.of(Path.of("1.schedule")),
+            3,
             "",
-            "",
-            ReferenceEvidence.Sampled.PENDING,
             new Diagnosis("", "", "", Anomaly.LOST_WRITE, new Needs(List.of(), Map.of(), false)));
     private static final RunVerdict VALID = RunVerdict.of(CheckResult.valid("search", "no violation"));
     private static final RunInfo INFO = new RunInfo(
@@ -187,7 +184,7 @@ class ChangeSummaryTest {
                 false);
     }
 
-    private static ReferenceComparison comparison(List<ListedFailure> old, List<ListedFailure> undecided) {
+    private static ReferenceComparison comparison(List<Finding> old, List<Finding> undecided) {
         return new ReferenceComparison(
                 new ReferenceComparison.Build("etcd", "", false, "base/etcd"),
                 9,
@@ -200,9 +197,8 @@ class ChangeSummaryTest {
 
     private RunDirectory store(ChangeReport report) throws IOException {
         RunDirectory directory = RunStore.at(runs).create(INFO);
-        Files.writeString(
-                directory.path().resolve(ReferenceComparison.FILE), Json.line(comparison(List.of(LISTED), List.of())));
-        Files.writeString(directory.path().resolve(ChangeReport.FILE), Json.line(report));
+        RunFile.COMPARISON.write(directory.path(), comparison(List.of(LISTED), List.of()));
+        RunFile.CHANGE.write(directory.path(), report);
         return directory;
     }
 }

@@ -64,6 +64,8 @@ class FindingTest {
                 Optional.empty(),
                 List.of(anomaly),
                 1,
-                new Diagnosis(cause, "", "", leadsTo, new Needs(List.of(), Map.of(), false)));
+                new Diagnosis(cause, "", "", leadsTo, new Needs(List.of(), Map.of(), false)),
+                0,
+                "");
     }
 }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.format.FaultLine;
 import io.schism.results.spi.spec.TestKey;
@@ -89,10 +88,10 @@ class RunFormatsTest {
                 .map(Failure::bug, Failure::comparison)
                 .containsExactly(tuple("a-bug", new ReferenceEvidence.NoReference()));
         assertThat(comparison.old())
-                .map(old -> old.diagnosis().cause(), ListedFailure::comparison)
+                .map(old -> old.diagnosis().cause(), found -> found.lead().comparison())
                 .containsExactly(tuple("a-bug", new ReferenceEvidence.SameBuild()));
         assertThat(comparison.undecided())
-                .map(ListedFailure::comparison)
+                .map(found -> found.lead().comparison())
                 .containsExactly(ReferenceEvidence.Sampled.PENDING);
         assertThat(RunFile.CHANGE.read(run.path()).orElseThrow().unconfirmedDifferences())
                 .isEqualTo(2);

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.command;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
@@ -7,17 +8,19 @@ import io.schism.explore.internal.run.InconclusiveEpisodes;
 import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.lockstep.spi.engine.Tolerance;
-import io.schism.results.spi.comparison.ChangeReport;
-import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.spec.Needs;
+import io.schism.results.spi.store.ComparisonFormats;
 import io.schism.results.spi.verdict.Decision;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonAnyGetter;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
+import shaded.schism.tools.jackson.databind.JsonNode;
+import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /** The output of {@code explore --json}. Its parts are written as one flat object. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -33,8 +36,8 @@ record ExploreJson(
         List<Decision> rejected,
         @JsonUnwrapped SavedFiles files,
         String status,
-        @Nullable ReferenceComparison comparison,
-        @JsonUnwrapped @Nullable ChangeReport answers) {
+        @Nullable JsonNode comparison,
+        @JsonAnyGetter ObjectNode answers) {
     static ExploreJson of(Exploration.Result result) {
         RunOutcome outcome = result.outcome();
         return new ExploreJson(
@@ -52,8 +55,8 @@ record ExploreJson(
                 outcome.verdict().rejected(),
                 SavedFiles.of(result),
                 outcome.verdict().status(),
-                result.comparison().orElse(null),
-                result.change().orElse(null));
+                result.comparison().map(ComparisonFormats.COMPARISON::members).orElse(null),
+                result.change().map(ComparisonFormats.CHANGE::members).orElseGet(Json.mapper()::createObjectNode));
     }
 
     /** The size and the duration of the search. */

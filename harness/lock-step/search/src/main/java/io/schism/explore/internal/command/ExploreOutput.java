@@ -10,10 +10,10 @@ import io.schism.explore.internal.search.SearchTotals;
 import io.schism.lockstep.spi.engine.MemberTransitions.MemberTransition;
 import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.lockstep.spi.schedule.StepKind;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.ChangeSummary;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.PrintWriter;
@@ -137,16 +137,17 @@ final class ExploreOutput {
                 .undecided()
                 .forEach(undecided -> output.row(
                         "unknown",
-                        describe(undecided) + "; " + undecided.comparison().describe()));
+                        describe(undecided) + "; "
+                                + undecided.lead().comparison().describe()));
         if (!comparison.old().isEmpty()) {
             output.row("library", "These failures are the library's own, and do not fail the run:");
             comparison.old().forEach(old -> output.row("", describe(old)));
         }
     }
 
-    private static String describe(ListedFailure finding) {
+    private static String describe(Finding finding) {
         return finding.describeCause() + ": " + finding.describeAnomalies() + " ("
-                + Formats.count(finding.episodes(), "episode") + ", " + finding.reproducer() + ")";
+                + Formats.count(finding.episodes(), "episode") + ", " + finding.reproducerName() + ")";
     }
 
     private void printApplicationChecks(SearchTotals totals) {

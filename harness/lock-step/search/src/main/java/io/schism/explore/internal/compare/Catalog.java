@@ -97,7 +97,9 @@ public final class Catalog {
                 Optional.empty(),
                 anomalies,
                 episodes,
-                Diagnosis.of(anomalies.get(0), find(bug), version(), new Needs(List.of(), Map.of(), false)));
+                Diagnosis.of(anomalies.get(0), find(bug), version(), new Needs(List.of(), Map.of(), false)),
+                0,
+                "");
     }
 
     StepNeeds needs() {

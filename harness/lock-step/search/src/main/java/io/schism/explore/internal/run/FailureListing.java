@@ -7,11 +7,12 @@ import io.schism.explore.internal.compare.Diagnoser.Cause;
 import io.schism.explore.internal.compare.FailureGroup;
 import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,8 +58,8 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                 oldEpisodes.size(),
                 slipped.size(),
                 undecidedEpisodes.size(),
-                save(run, "old-", oldCauses),
-                save(run, "undecided-", diagnoser.unshrunk(mostSuspectFirst)));
+                save(run, Status.OLD, oldCauses),
+                save(run, Status.UNDECIDED, diagnoser.unshrunk(mostSuspectFirst)));
         run.store(RunFile.COMPARISON, comparison);
         return new FailureListing(comparison, oldCauses.stream().findFirst().map(Cause::example));
     }
@@ -74,20 +75,23 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                 : 0;
     }
 
-    private static List<ListedFailure> save(LockStepRun run, String prefix, List<Cause> causes) throws IOException {
-        List<ListedFailure> findings = new ArrayList<>();
+    private static List<Finding> save(LockStepRun run, Status status, List<Cause> causes) throws IOException {
+        List<Finding> findings = new ArrayList<>();
         for (Cause cause : causes) {
-            SavedSchedule saved = run.save(prefix + (findings.size() + 1), cause.example(), List.of());
-            findings.add(new ListedFailure(
-                    cause.anomalies().get(0),
-                    cause.episodes().size(),
-                    saved.story().violation(),
-                    saved.file().getFileName().toString(),
-                    saved.steps(),
+            SavedSchedule saved = run.save(status.id() + "-" + (findings.size() + 1), cause.example(), List.of());
+            findings.add(Finding.passedOver(
+                    status,
+                    new Failure(
+                                    "",
+                                    cause.anomalies().get(0),
+                                    cause.bug(),
+                                    cause.episodes().size(),
+                                    saved.story().violation())
+                            .withComparison(cause.evidence()),
                     cause.anomalies().stream().skip(1).toList(),
-                    cause.bug(),
+                    Optional.of(run.path().relativize(saved.file())),
+                    saved.steps(),
                     run.caveatOf(cause.bug()).orElse(""),
-                    cause.evidence(),
                     cause.diagnosis()));
         }
         return findings;
@@ -98,7 +102,7 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
         return comparison.undecided().stream()
                 .findFirst()
                 .map(first -> "undecided whether " + first.anomaly() + " is old or new: "
-                        + first.comparison().describe() + "; raise --shrink-limit for more trials");
+                        + first.lead().comparison().describe() + "; raise --shrink-limit for more trials");
     }
 
     /**
@@ -117,6 +121,6 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                 Optional.of(hit.episode()),
                 CheckResult.compose("explore", List.of(search, example)).withReason(search.reason()),
                 notes,
-                _ -> comparison.old().get(0).comparison());
+                _ -> comparison.old().get(0).lead().comparison());
     }
 }

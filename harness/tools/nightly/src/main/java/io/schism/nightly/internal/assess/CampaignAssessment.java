@@ -14,7 +14,6 @@ import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -141,8 +140,8 @@ public final class CampaignAssessment {
     private List<Finding> findings() {
         List<Finding> passedOver = runs.stream()
                 .flatMap(run -> Stream.concat(
-                        run.oldFindings().stream().map(listed -> run.findingOf(listed, Status.OLD)),
-                        run.undecidedFindings().stream().map(listed -> run.findingOf(listed, Status.UNDECIDED))))
+                        run.oldFindings().stream().map(run::findingOf),
+                        run.undecidedFindings().stream().map(run::findingOf)))
                 .sorted(Finding.WORST_FIRST)
                 .toList();
         return Stream.concat(

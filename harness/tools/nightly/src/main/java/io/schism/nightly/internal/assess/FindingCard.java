@@ -229,7 +229,7 @@ public record FindingCard(
 
     /** Returns the link to its schedule or its shrunk run, or empty. */
     String reproducer() {
-        return finding.reproducer().map(Path::toString).orElse("");
+        return finding.reproducerName();
     }
 
     /** Returns the failure in the representative run. */

@@ -51,10 +51,10 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
      */
     static Stream<Sighting> in(Path campaign, CampaignRun run, Gate gate) {
         return Stream.of(
-                        run.oldFindings().stream().map(listed -> run.findingOf(listed, Status.OLD)),
+                        run.oldFindings().stream().map(run::findingOf),
                         gate.decide(run).stream().map(run::findingOf),
-                        run.excusedFindings().stream().map(listed -> run.findingOf(listed, Status.ACCEPTED)),
-                        run.undecidedFindings().stream().map(listed -> run.findingOf(listed, Status.UNDECIDED)))
+                        run.excusedFindings().stream().map(run::findingOf),
+                        run.undecidedFindings().stream().map(run::findingOf))
                 .flatMap(findings -> findings)
                 .map(finding -> new Sighting(campaign, run, finding));
     }
@@ -89,7 +89,9 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
                         Optional.empty(),
                         List.of(other),
                         1,
-                        finding.diagnosis()))
+                        finding.diagnosis(),
+                        0,
+                        finding.caveat()))
                 .map(other -> new Sighting(campaign, run, other));
         return Stream.concat(Stream.of(this), others);
     }

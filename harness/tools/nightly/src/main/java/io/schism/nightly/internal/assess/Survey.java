@@ -94,7 +94,7 @@ public record Survey(
     static List<CauseView> undecided(Path directory, List<CampaignRun> runs) {
         List<Sighting> sightings = runs.stream()
                 .flatMap(run -> run.undecidedFindings().stream()
-                        .map(listed -> new Sighting(directory, run, run.findingOf(listed, Status.UNDECIDED))))
+                        .map(listed -> new Sighting(directory, run, run.findingOf(listed))))
                 .toList();
         return Finding.group(sightings, Sighting::finding).stream()
                 .map(group -> CauseView.of(group, Optional.empty(), directory, runs))

@@ -10,7 +10,7 @@ import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.UserSettings;
 import io.schism.nightly.internal.store.CampaignRun;
-import io.schism.results.spi.comparison.ListedFailure;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Need;
@@ -20,6 +20,7 @@ import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -79,7 +80,7 @@ final class RunDiagnoses {
     }
 
     /** Returns the broken rules of Raft that known bugs of a release explain, and that the verdict has left out. */
-    List<ListedFailure> excused(CheckResult result) {
+    List<Finding> excused(CheckResult result) {
         return result.find(ProtocolReport.NAME).stream()
                 .flatMap(protocol -> protocol.details(ProtocolReport.class).stream()
                         .flatMap(report -> report.findings().stream())
@@ -89,19 +90,22 @@ final class RunDiagnoses {
                 .toList();
     }
 
-    private ListedFailure excused(ProtocolReport.Finding found, KnownBug bug) {
+    private Finding excused(ProtocolReport.Finding found, KnownBug bug) {
         Anomaly rule = Anomaly.of(found.rule());
-        return new ListedFailure(
-                rule,
-                1,
-                found.describe(info.timeFormat()) + " The run had " + Formats.count(found.count(), "such violation")
-                        + ".",
-                "",
-                0,
+        return Finding.passedOver(
+                Status.ACCEPTED,
+                new Failure(
+                                "",
+                                rule,
+                                bug.id(),
+                                1,
+                                found.describe(info.timeFormat()) + " The run had "
+                                        + Formats.count(found.count(), "such violation") + ".")
+                        .withComparison(new ReferenceEvidence.KnownInReference()),
                 List.of(),
-                bug.id(),
+                Optional.empty(),
+                0,
                 bug.caveat(info.softwareVersion()).orElse(""),
-                new ReferenceEvidence.KnownInReference(),
                 diagnose(rule, bug.id(), OptionalLong.of(found.time()), Optional.empty()));
     }
 

@@ -238,7 +238,8 @@ final class RunRecorder {
                             : ""));
         }
         run.excusedFindings()
-                .forEach(rule -> progress.accept("        excused " + rule.describeCause() + ": " + rule.message()));
+                .forEach(rule -> progress.accept("        excused " + rule.describeCause() + ": "
+                        + rule.lead().message()));
         if (run.inconclusive()) {
             progress.accept("        " + (run.hasFailure() ? "also inconclusive: " : "")
                     + run.findings().incomplete());

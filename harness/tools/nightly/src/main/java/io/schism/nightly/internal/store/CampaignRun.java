@@ -8,8 +8,8 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.format.TargetNames;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.format.StoredComparison;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.TestTarget;
@@ -17,6 +17,7 @@ import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.Need;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.store.ComparisonFormats;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -42,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
+import shaded.schism.tools.jackson.databind.annotation.JsonDeserialize;
+import shaded.schism.tools.jackson.databind.annotation.JsonSerialize;
+import shaded.schism.tools.jackson.databind.util.StdConverter;
 
 /**
  * One run of a campaign: a line of {@code campaign.jsonl}. Immutable.
@@ -86,11 +90,19 @@ public record CampaignRun(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> obstacles,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
+            @JsonInclude(JsonInclude.Include.NON_NULL)
+            @JsonSerialize(converter = WriteSearch.class)
+            @JsonDeserialize(converter = ReadSearch.class)
+            @Nullable ReferenceComparison search,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Diagnosis> diagnoses,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ListedFailure> excused,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            @JsonSerialize(contentConverter = WriteExcused.class)
+            @JsonDeserialize(contentConverter = ReadExcused.class)
+            List<Finding> excused,
+
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean customBuild) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
 
@@ -136,7 +148,7 @@ public record CampaignRun(
         }
 
         /** Returns a copy with the diagnoses of the run's failures, and with its excused violations. */
-        public Explanation withDiagnoses(Map<String, Diagnosis> ofFailures, List<ListedFailure> rules) {
+        public Explanation withDiagnoses(Map<String, Diagnosis> ofFailures, List<Finding> rules) {
             return new Explanation(
                     cause,
                     bug,
@@ -188,6 +200,34 @@ public record CampaignRun(
             return run.readInfo()
                     .map(info -> labeled.withBuild(info.softwareVersion(), !KnownBugs.isRelease(info.versions())))
                     .orElse(labeled);
+        }
+    }
+
+    private static final class WriteSearch extends StdConverter<ReferenceComparison, StoredComparison> {
+        @Override
+        public StoredComparison convert(ReferenceComparison value) {
+            return ComparisonFormats.stored(value);
+        }
+    }
+
+    private static final class ReadSearch extends StdConverter<StoredComparison, ReferenceComparison> {
+        @Override
+        public ReferenceComparison convert(StoredComparison value) {
+            return ComparisonFormats.read(value);
+        }
+    }
+
+    private static final class WriteExcused extends StdConverter<Finding, StoredComparison.Finding> {
+        @Override
+        public StoredComparison.Finding convert(Finding value) {
+            return ComparisonFormats.stored(value);
+        }
+    }
+
+    private static final class ReadExcused extends StdConverter<StoredComparison.Finding, Finding> {
+        @Override
+        public Finding convert(StoredComparison.Finding value) {
+            return ComparisonFormats.read(value, Status.ACCEPTED);
         }
     }
 
@@ -259,25 +299,34 @@ public record CampaignRun(
                 reproducer(),
                 effects,
                 1,
-                diagnosisOf(worstFirst.get(0)));
+                diagnosisOf(worstFirst.get(0)),
+                0,
+                "");
     }
 
-    /** Returns the finding of a failure that the run has only listed, and continued past. */
-    public Finding findingOf(ListedFailure listed, Status status) {
-        Failure failure = new Failure(workload(), listed.anomaly(), listed.bug(), listed.episodes(), listed.message())
-                .withComparison(listed.comparison());
+    /** Completes a finding that the run has {@linkplain Finding#passedOver passed over} with its id and its target. */
+    public Finding findingOf(Finding listed) {
+        Failure failure = new Failure(
+                        workload(),
+                        listed.anomaly(),
+                        listed.bug(),
+                        listed.episodes(),
+                        listed.lead().message())
+                .withComparison(listed.lead().comparison());
         return new Finding(
                 Fingerprint.of(target(), failure),
                 tested(),
-                status,
+                listed.status(),
                 ClientHarm.rankOf(listed.anomaly()),
                 List.of(failure),
-                Optional.of(listed.reproducer())
+                Optional.of(listed.reproducerName())
                         .filter(name -> name.matches("\\w[\\w./-]*"))
                         .map(name -> Path.of(directory(), name)),
                 listed.anomalies(),
                 listed.episodes(),
-                listed.diagnosis());
+                listed.diagnosis(),
+                listed.steps(),
+                listed.caveat());
     }
 
     /** Returns {@link RunRequest#workload}. */
@@ -373,12 +422,12 @@ public record CampaignRun(
     }
 
     /** Returns the failures that a search has continued past because the reference has them too. */
-    public List<ListedFailure> oldFindings() {
+    public List<Finding> oldFindings() {
         return explanation.search == null ? List.of() : explanation.search.old();
     }
 
     /** Returns {@link Explanation#excused}. */
-    public List<ListedFailure> excusedFindings() {
+    public List<Finding> excusedFindings() {
         return explanation.excused;
     }
 
@@ -420,7 +469,7 @@ public record CampaignRun(
     }
 
     /** Returns the failures that a search has left undecided. */
-    public List<ListedFailure> undecidedFindings() {
+    public List<Finding> undecidedFindings() {
         return explanation.search == null ? List.of() : explanation.search.undecided();
     }
 

@@ -8,8 +8,8 @@ import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
@@ -87,14 +87,14 @@ public final class CampaignFindings {
                     decision.failure().comparison(),
                     run.started()));
         }
-        for (ListedFailure finding : Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
+        for (Finding finding : Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
                 .toList()) {
             found.add(FailureTally.of(
                     run.target(),
                     idOf(finding, finding.anomaly()),
                     "",
-                    StatusRule.of(finding.comparison()),
-                    finding.comparison(),
+                    StatusRule.of(finding.lead().comparison()),
+                    finding.lead().comparison(),
                     run.started()));
         }
         return found.stream();
@@ -105,7 +105,7 @@ public final class CampaignFindings {
     }
 
     /** A search tells failures apart in the same way. */
-    private static String idOf(ListedFailure finding, Anomaly anomaly) {
+    private static String idOf(Finding finding, Anomaly anomaly) {
         return anomaly.id() + " of " + finding.bug();
     }
 
@@ -211,9 +211,9 @@ public final class CampaignFindings {
         if (comparison == null) {
             return search.validBecause(reason);
         }
-        List<ListedFailure> old = new ArrayList<>(comparison.old());
-        for (ListedFailure finding : comparison.undecided()) {
-            Optional<ListedFailure> decided = asOld(search, finding);
+        List<Finding> old = new ArrayList<>(comparison.old());
+        for (Finding finding : comparison.undecided()) {
+            Optional<Finding> decided = asOld(search, finding);
             if (decided.isEmpty()) {
                 return search;
             }
@@ -230,7 +230,7 @@ public final class CampaignFindings {
                 .validBecause(reason);
     }
 
-    private Optional<ListedFailure> asOld(CampaignRun search, ListedFailure finding) {
+    private Optional<Finding> asOld(CampaignRun search, Finding finding) {
         boolean allOnReference = finding.anomalies().stream()
                 .allMatch(anomaly -> find(search, idOf(finding, anomaly))
                         .filter(FailureTally::onReference)
@@ -238,10 +238,17 @@ public final class CampaignFindings {
         boolean namesBug = !finding.bug().isEmpty() || ReferenceTrials.namesBug(finding.anomaly());
         return find(search, idOf(finding, finding.anomaly()))
                 .filter(tally -> allOnReference)
-                .flatMap(tally -> finding.comparison() instanceof Sampled trials
+                .flatMap(tally -> finding.lead().comparison() instanceof Sampled trials
                         ? Optional.of(decide(trials, tally, namesBug))
                         : Optional.empty())
                 .filter(evidence -> StatusRule.of(evidence) == Status.OLD)
-                .map(finding::withComparison);
+                .map(evidence -> Finding.passedOver(
+                        Status.OLD,
+                        finding.lead().withComparison(evidence),
+                        finding.anomalies().stream().skip(1).toList(),
+                        finding.reproducer(),
+                        finding.steps(),
+                        finding.caveat(),
+                        finding.diagnosis()));
     }
 }

@@ -224,7 +224,7 @@ public final class Triage {
     public int nextSearchOrdinalStep() {
         long compared = campaignDirectory.runs().stream()
                 .filter(run -> Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
-                                .anyMatch(finding -> finding.comparison() instanceof ReferenceEvidence.Sampled)
+                                .anyMatch(finding -> finding.lead().comparison() instanceof ReferenceEvidence.Sampled)
                         || TargetChange.storedBy(run, campaignDirectory.path())
                                 .filter(change -> change.unconfirmedDifferences() > 0
                                         || !change.differences().isEmpty())

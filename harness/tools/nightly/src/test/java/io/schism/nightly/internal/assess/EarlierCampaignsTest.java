@@ -14,14 +14,15 @@ import io.schism.nightly.internal.store.RunExecution;
 import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -229,16 +230,13 @@ class EarlierCampaignsTest {
                         failures,
                         random.nextInt(8) == 0 ? "too few operations" : ""),
                 new CampaignRun.Explanation("", "", "", "", "build " + build, List.of()));
-        ListedFailure old = new ListedFailure(
-                Anomaly.STALE_READ,
-                2,
-                "Old.",
-                "old.schedule",
-                4,
+        Finding old = Finding.passedOver(
+                Status.OLD,
+                new Failure("", Anomaly.STALE_READ, "", 2, "Old.").withComparison(COMPARISONS.get(1)),
                 List.of(),
+                Optional.of(Path.of("old.schedule")),
+                4,
                 "",
-                "",
-                COMPARISONS.get(1),
                 SampleRuns.DIAGNOSIS);
         return random.nextInt(5) > 0
                 ? run

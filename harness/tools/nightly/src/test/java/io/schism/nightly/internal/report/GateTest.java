@@ -20,13 +20,14 @@ import io.schism.nightly.internal.store.RunExecution;
 import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.verdict.Trials;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -343,21 +344,19 @@ class GateTest {
         return run;
     }
 
-    private static ListedFailure finding(long episodes, int steps) {
-        return new ListedFailure(
-                Anomaly.of("read-index"),
-                episodes,
-                "Early read.",
-                "old.schedule",
-                steps,
+    private static Finding finding(long episodes, int steps) {
+        return Finding.passedOver(
+                Status.OLD,
+                new Failure("", Anomaly.of("read-index"), "", episodes, "Early read.")
+                        .withComparison(new ReferenceEvidence.Reproduced()),
                 List.of(Anomaly.STALE_READ),
+                Optional.of(Path.of("old.schedule")),
+                steps,
                 "",
-                "",
-                new ReferenceEvidence.Reproduced(),
                 SampleRuns.DIAGNOSIS);
     }
 
-    private void search(int number, List<ListedFailure> old, List<ListedFailure> undecided) {
+    private void search(int number, List<Finding> old, List<Finding> undecided) {
         ReferenceComparison comparison = new ReferenceComparison(
                 new ReferenceComparison.Build("etcd", "", true, ""), 50, 0, 0, 0, old, undecided);
         campaign.add(new CampaignRun(

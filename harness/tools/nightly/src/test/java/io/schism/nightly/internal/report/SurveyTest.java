@@ -18,8 +18,8 @@ import io.schism.nightly.internal.store.RunExecution;
 import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Need;
@@ -96,7 +96,14 @@ class SurveyTest {
         Diagnosis diagnosis = Diagnosis.of(BROKEN_RULE, Optional.of(bug), "", needs());
         search(
                 found("reads", Anomaly.STALE_READ, needs()),
-                new ListedFailure(BROKEN_RULE, 1, "", "", 1, List.of(), bug.id(), "", OLD, diagnosis));
+                Finding.passedOver(
+                        Status.OLD,
+                        new Failure("", BROKEN_RULE, bug.id(), 1, "").withComparison(OLD),
+                        List.of(),
+                        Optional.empty(),
+                        1,
+                        "",
+                        diagnosis));
 
         Row first = report().overview().risks().rows().get(0);
 
@@ -161,7 +168,7 @@ class SurveyTest {
     void newLostWriteComesFirstAndIsRedBesideAKnownOne() {
         search(IntStream.range(0, 20)
                 .mapToObj(bug -> found("bug-" + bug, Anomaly.LOST_WRITE, needs()))
-                .toArray(ListedFailure[]::new));
+                .toArray(Finding[]::new));
         campaign.add(SampleRuns.run(++number, "", SampleRuns.CRASH.causedBy("")));
         campaign.add(SampleRuns.run(++number, "", SampleRuns.LOST));
 
@@ -287,11 +294,17 @@ class SurveyTest {
 
     @Test
     void newHarmLeadsItsRowEvenIfItComesWithWorseHarmThatIsFamiliar() {
-        ListedFailure loss = found("acks", Anomaly.LOST_WRITE, needs());
+        Finding loss = found("acks", Anomaly.LOST_WRITE, needs());
         search(loss);
         startNight();
-        search(new ListedFailure(
-                loss.anomaly(), 2, "", "", 4, List.of(Anomaly.STALE_READ), loss.bug(), "", OLD, loss.diagnosis()));
+        search(Finding.passedOver(
+                Status.OLD,
+                new Failure("", loss.anomaly(), loss.bug(), 2, "").withComparison(OLD),
+                List.of(Anomaly.STALE_READ),
+                Optional.empty(),
+                4,
+                "",
+                loss.diagnosis()));
 
         assertThat(report().overview().news().rows()).extracting(Row::harm).containsExactly("Stale read");
     }
@@ -393,7 +406,14 @@ class SurveyTest {
     void documentedBehaviorIsNoBug() {
         KnownBug local = KnownBug.of("local-reads", "Reads are local").with("documented", true);
         Diagnosis diagnosis = Diagnosis.of(Anomaly.STALE_READ, Optional.of(local), "", needs());
-        search(new ListedFailure(Anomaly.STALE_READ, 1, "", "", 1, List.of(), local.id(), "", OLD, diagnosis));
+        search(Finding.passedOver(
+                Status.OLD,
+                new Failure("", Anomaly.STALE_READ, local.id(), 1, "").withComparison(OLD),
+                List.of(),
+                Optional.empty(),
+                1,
+                "",
+                diagnosis));
 
         assertThat(report().html())
                 .contains("Documented behavior <code>local-reads", "1 documented behavior of the reference")
@@ -448,26 +468,23 @@ class SurveyTest {
         return new Needs(List.of(faults), Map.of(), true);
     }
 
-    private static ListedFailure found(String bug, Anomaly anomaly, Needs needs) {
+    private static Finding found(String bug, Anomaly anomaly, Needs needs) {
         Optional<KnownBug> known = Optional.of(bug)
                 .filter(id -> !id.isEmpty())
                 .map(id -> KnownBug.of(id.replaceAll("[<>/]", ""), id)
                         .with("fixed", List.of("3.6.9", "3.7.9"))
                         .with("settings", Map.of("segment", "*")));
-        return new ListedFailure(
-                anomaly,
-                2,
-                "The message.",
-                "old.schedule",
-                4,
+        return Finding.passedOver(
+                Status.OLD,
+                new Failure("", anomaly, known.map(KnownBug::id).orElse(""), 2, "The message.").withComparison(OLD),
                 List.of(),
-                known.map(KnownBug::id).orElse(""),
+                Optional.of(Path.of("old.schedule")),
+                4,
                 "",
-                OLD,
                 Diagnosis.of(anomaly, known, "3.7.5", needs));
     }
 
-    private void search(ListedFailure... old) {
+    private void search(Finding... old) {
         number++;
         campaign.add(new CampaignRun(
                         Purposes.of(number),

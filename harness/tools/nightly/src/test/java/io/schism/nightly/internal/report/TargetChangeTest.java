@@ -5,7 +5,6 @@ import static io.schism.nightly.internal.store.SampleRuns.LEASE;
 import static io.schism.nightly.internal.store.SampleRuns.LOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
@@ -22,12 +21,14 @@ import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ChangeReport.Difference;
 import io.schism.results.spi.comparison.ChangeReport.Fix;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.verdict.Trials;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,16 +89,13 @@ class TargetChangeTest {
         campaign().add(search(Verdict.VALID, Map.of("accepted." + CRASH.bug(), 1.0)));
         assertThat(merged().fixed()).extracting(Fix::bug).containsExactly(LEASE.bug());
 
-        ListedFailure old = new ListedFailure(
-                LEASE.anomaly(),
-                1,
-                "",
-                "",
-                1,
+        Finding old = Finding.passedOver(
+                Status.OLD,
+                new Failure("", LEASE.anomaly(), "", 1, "").withComparison(new ReferenceEvidence.Reproduced()),
                 List.of(),
+                Optional.empty(),
+                1,
                 "",
-                "",
-                new ReferenceEvidence.Reproduced(),
                 SampleRuns.DIAGNOSIS);
         campaign()
                 .add(search(Verdict.VALID, Map.of())
@@ -162,10 +160,9 @@ class TargetChangeTest {
 
     private void add(CampaignRun search, ChangeCoverage coverage, List<Difference> differences, List<Fix> fixed)
             throws IOException {
-        Files.writeString(
-                Files.createDirectories(directory.resolve(search.directory())).resolve(ChangeReport.FILE),
-                Json.line(new ChangeReport(
-                        coverage, 10, 0, 0, differences, fixed, 0, search.hasFailure() ? BUILDS : null)));
+        RunFile.CHANGE.write(
+                Files.createDirectories(directory.resolve(search.directory())),
+                new ChangeReport(coverage, 10, 0, 0, differences, fixed, 0, search.hasFailure() ? BUILDS : null));
         campaign().add(search);
     }
 

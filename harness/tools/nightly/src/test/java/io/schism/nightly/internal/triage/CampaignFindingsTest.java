@@ -6,6 +6,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.execute.SimulatedCampaign;
 import io.schism.nightly.internal.execute.SimulatedCampaign.Kind;
@@ -18,8 +19,8 @@ import io.schism.nightly.internal.store.RunExecution;
 import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -238,9 +239,16 @@ class CampaignFindingsTest {
                         new Trials(failed, played), new Trials(referenceFailed, referencePlayed), false, number)));
     }
 
-    private static ListedFailure found(Anomaly anomaly, ReferenceEvidence evidence) {
+    private static Finding found(Anomaly anomaly, ReferenceEvidence evidence) {
         Diagnosis diagnosis = Diagnosis.of(anomaly, Optional.empty(), "", new Needs(List.of(), Map.of(), false));
-        return new ListedFailure(anomaly, 1, "", "", 1, List.of(), "", "", evidence, diagnosis);
+        return Finding.passedOver(
+                StatusRule.of(evidence),
+                new Failure("", anomaly, "", 1, "").withComparison(evidence),
+                List.of(),
+                Optional.empty(),
+                1,
+                "",
+                diagnosis);
     }
 
     private static CampaignRun alone(int number, double sufficiency, String obstacle) {
@@ -253,7 +261,7 @@ class CampaignFindingsTest {
                 CampaignRun.Explanation.NONE.withObstacles(complete ? List.of() : List.of(obstacle)));
     }
 
-    private static CampaignRun search(int number, double sufficiency, String obstacle, ListedFailure... findings) {
+    private static CampaignRun search(int number, double sufficiency, String obstacle, Finding... findings) {
         boolean complete = obstacle.isEmpty();
         return alone(number, sufficiency, obstacle)
                 .withSearch(new ReferenceComparison(

@@ -9,14 +9,16 @@ import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.SampleRuns;
-import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -67,16 +69,13 @@ class ReferenceBuildTest {
         CampaignTarget target =
                 new CampaignTarget("ratis, local", TestSpec.EMPTY, List.of(), List.of(), 1, Map.of(), LOCK_STEP);
         Failure failure = new Failure("any", Anomaly.of(inRealTime), "", 1, "");
-        ListedFailure old = new ListedFailure(
-                Anomaly.of(inLockStep),
-                1,
-                "",
-                "",
-                1,
+        Finding old = Finding.passedOver(
+                Status.OLD,
+                new Failure("", Anomaly.of(inLockStep), bug, 1, "").withComparison(new ReferenceEvidence.Reproduced()),
                 List.of(),
-                bug,
+                Optional.empty(),
+                1,
                 "",
-                new ReferenceEvidence.Reproduced(),
                 SampleRuns.DIAGNOSIS);
         CampaignRun search = SampleRuns.run(1, "")
                 .at(LOCK_STEP, "")
