@@ -18,6 +18,7 @@ import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ReferenceOptions;
 import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.run.ScheduleReplay;
+import io.schism.explore.internal.run.SearchOutcome;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.schedule.ClusterShape;
@@ -191,10 +192,10 @@ public final class Explorer {
                             Optional.empty()),
                     line -> {});
             exploration.useJobs(jobs);
-            Exploration.Result result = exploration.execute();
+            SearchOutcome result = exploration.execute();
             Optional<SavedSchedule> saved = result.reproducer();
             return requireValid(
-                    result.outcome(),
+                    result.run(),
                     describeOld(result),
                     ", seed " + seed,
                     saved.map(SavedSchedule::story),
@@ -240,7 +241,7 @@ public final class Explorer {
                 system, binary, Map.copyOf(settings), Optional.empty(), Baseline.EMPTY, runs, List.of());
     }
 
-    private static List<String> describeOld(Exploration.Result result) {
+    private static List<String> describeOld(SearchOutcome result) {
         return result.comparison().stream()
                 .flatMap(comparison -> comparison.old().stream())
                 .map(old -> old.describeAnomalies() + " in " + Formats.count(old.episodes(), "episode") + " ("

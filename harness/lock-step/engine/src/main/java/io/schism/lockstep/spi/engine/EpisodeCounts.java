@@ -8,15 +8,14 @@ import java.util.Map;
  *
  * @param steps the number of steps of each kind, including those within {@code heal}
  * @param elections the number of elections that produced a leader, after the first
- * @param firstRequests how often a kind of request reached a member between a {@linkplain MemberTransitions transition}
- *     and its next message, by IDs such as {@code read-after-restart}
+ * @param firstRequests how often each occurred
  * @param served how many requests succeeded that a step such as {@link StepKind#SERVE} required
  * @param tolerated how often each tolerance was used, without those that were not
  */
 public record EpisodeCounts(
         Map<StepKind, Long> steps,
         int elections,
-        Map<String, Long> firstRequests,
+        Map<MemberTransitions.FirstRequest, Long> firstRequests,
         int served,
         Map<Tolerance, Long> tolerated) {
     /** Returns how often a tolerance was used. */

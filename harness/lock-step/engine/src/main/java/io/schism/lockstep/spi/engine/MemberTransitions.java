@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Notices when a member has rebuilt a part of its state, and counts the requests that reach it before its next message
@@ -23,7 +22,7 @@ public final class MemberTransitions {
     private final SteppedCluster cluster;
     private final Map<Node, Member> members = new HashMap<>();
     private final Set<Invocation> endedRemovals = new HashSet<>();
-    private final Map<String, Long> firstRequests = new TreeMap<>();
+    private final Map<FirstRequest, Long> firstRequests = new HashMap<>();
     private TransitionListener listener = (node, transition) -> {};
     private boolean notifying;
 
@@ -41,6 +40,14 @@ public final class MemberTransitions {
         /** Returns the name in the output. */
         public String id() {
             return idOf(this);
+        }
+    }
+
+    /** A kind of request that reached a member between a transition and its next message. */
+    public record FirstRequest(String request, MemberTransition transition) {
+        /** Returns the name in the output, such as {@code read-after-restart}. */
+        public String id() {
+            return request + "-after-" + transition.id();
         }
     }
 
@@ -77,7 +84,7 @@ public final class MemberTransitions {
     }
 
     /** See {@link EpisodeCounts#firstRequests}. */
-    Map<String, Long> firstRequests() {
+    Map<FirstRequest, Long> firstRequests() {
         return firstRequests;
     }
 
@@ -126,8 +133,7 @@ public final class MemberTransitions {
         if (request.isPresent()) {
             Member receiver = member(cluster.find(step.nodes().get(0)).orElseThrow());
             if (receiver.transition.isPresent() && receiver.requests.add(request.get())) {
-                firstRequests.merge(
-                        request.get() + "-after-" + receiver.transition.get().id(), 1L, Long::sum);
+                firstRequests.merge(new FirstRequest(request.get(), receiver.transition.get()), 1L, Long::sum);
             }
         }
         observeRemovals(step);

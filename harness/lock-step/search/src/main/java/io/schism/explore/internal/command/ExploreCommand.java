@@ -12,6 +12,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ReferenceOptions;
+import io.schism.explore.internal.run.SearchOutcome;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.lockstep.spi.change.UnifiedDiff;
 import io.schism.lockstep.spi.schedule.ClusterShape;
@@ -156,7 +157,7 @@ public final class ExploreCommand extends LockStepCommand {
                         test.find(TestKey.DIFF).map(Path::of).map(UnifiedDiff::read),
                         Math.max(1, ordinalStep)),
                 extraSteps.map(ExtraSteps::parse));
-        Exploration.Result result;
+        SearchOutcome result;
         try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {
             Exploration exploration = new Exploration(target, options, line::println);
             exploration.useJobs(Jobs.of(jobs));
@@ -174,6 +175,6 @@ public final class ExploreCommand extends LockStepCommand {
             new ExploreOutput(out())
                     .print(result, target.application().isPresent(), schedule -> replayCommand(test, schedule));
         }
-        return result.outcome();
+        return result.run();
     }
 }

@@ -3,10 +3,13 @@ package io.schism.explore.internal.command;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.InconclusiveEpisodes;
+import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.SavedSchedule;
+import io.schism.explore.internal.run.SearchOutcome;
+import io.schism.explore.internal.run.SearchStatistics;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.lockstep.spi.engine.MemberTransitions.FirstRequest;
 import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.spec.Needs;
@@ -38,19 +41,18 @@ record ExploreJson(
         String status,
         @Nullable JsonNode comparison,
         @JsonAnyGetter ObjectNode answers) {
-    static ExploreJson of(Exploration.Result result) {
-        RunOutcome outcome = result.outcome();
+    static ExploreJson of(SearchOutcome result) {
+        RunOutcome outcome = result.run();
         return new ExploreJson(
                 outcome.verdict().verdict(),
-                result.found()
-                        .flatMap(found -> result.reproducer())
+                result.failingSchedule()
                         .map(saved -> saved.story().violation())
                         .orElse(outcome.verdict().reason()),
                 outcome.directory().toString(),
                 outcome.record().info().seed(),
-                Effort.of(result),
-                Exercised.of(result.totals()),
-                Caveats.of(result),
+                Effort.of(result.statistics()),
+                Exercised.of(result.statistics().totals()),
+                Caveats.of(result.statistics()),
                 RunScope.json(outcome.result()),
                 outcome.verdict().rejected(),
                 SavedFiles.of(result),
@@ -61,14 +63,14 @@ record ExploreJson(
 
     /** The size and the duration of the search. */
     record Effort(long episodes, long steps, long elections, int jobs, long searchMillis, long serialMillis) {
-        static Effort of(Exploration.Result result) {
+        static Effort of(SearchStatistics search) {
             return new Effort(
-                    result.totals().episodes(),
-                    result.totals().steps(),
-                    result.totals().elections(),
-                    result.jobs(),
-                    result.searchTime().toMillis(),
-                    result.serialTime().toMillis());
+                    search.totals().episodes(),
+                    search.totals().steps(),
+                    search.totals().elections(),
+                    search.jobs(),
+                    search.searchTime().toMillis(),
+                    search.serialTime().toMillis());
         }
     }
 
@@ -86,7 +88,7 @@ record ExploreJson(
                     totals.storeEpisodes(),
                     totals.sharedClockEpisodes(),
                     totals.parked(),
-                    totals.firstRequests(),
+                    totals.firstRequests(FirstRequest::id),
                     totals.served(),
                     totals.workloadCases(),
                     totals.cases());
@@ -102,14 +104,14 @@ record ExploreJson(
             InconclusiveEpisodes.Summary inconclusive,
             @Nullable String disksUnsupportedReason,
             List<String> skipped) {
-        static Caveats of(Exploration.Result result) {
+        static Caveats of(SearchStatistics search) {
             return new Caveats(
-                    result.accepted(),
-                    Tolerance.byId(result.totals().tolerated()),
-                    result.unconfirmed(),
-                    result.inconclusive(),
-                    result.disksUnsupportedReason().orElse(null),
-                    result.skipped());
+                    search.accepted(),
+                    Tolerance.byId(search.totals().tolerated()),
+                    search.unconfirmed(),
+                    search.inconclusive(),
+                    search.disksUnsupportedReason().orElse(null),
+                    search.skipped());
         }
     }
 
@@ -121,15 +123,18 @@ record ExploreJson(
             @Nullable Needs needs,
             @Nullable Integer confirmedReplays,
             @Nullable String harm) {
-        static SavedFiles of(Exploration.Result result) {
+        static SavedFiles of(SearchOutcome result) {
             return new SavedFiles(
                     result.reproducer().map(saved -> saved.file().toString()).orElse(null),
                     result.reproducer().map(SavedSchedule::steps).orElse(null),
-                    result.needs().orElse(null),
-                    result.found()
-                            .map(found -> Collections.frequency(result.replays(), true))
+                    result.investigation().map(Investigation::needs).orElse(null),
+                    result.investigation()
+                            .map(found -> Collections.frequency(found.replays(), true))
                             .orElse(null),
-                    result.harm().map(harm -> harm.file().toString()).orElse(null));
+                    result.investigation()
+                            .flatMap(Investigation::harm)
+                            .map(harm -> harm.file().toString())
+                            .orElse(null));
         }
     }
 }

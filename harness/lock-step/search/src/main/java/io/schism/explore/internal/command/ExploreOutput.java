@@ -2,10 +2,11 @@ package io.schism.explore.internal.command;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.explore.internal.compare.Suspect;
-import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.InconclusiveEpisodes;
+import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.SavedSchedule;
+import io.schism.explore.internal.run.SearchOutcome;
+import io.schism.explore.internal.run.SearchStatistics;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.lockstep.spi.engine.MemberTransitions.MemberTransition;
 import io.schism.lockstep.spi.engine.Tolerance;
@@ -38,18 +39,20 @@ final class ExploreOutput {
     }
 
     /** Prints the result. {@code replay} returns the command that plays a schedule. */
-    void print(Exploration.Result result, boolean isApplication, Function<Path, String> replay) {
-        RunOutcome outcome = result.outcome();
-        // A difference in behavior is shown side by side instead.
-        Optional<SavedSchedule> ofFailure = result.found().flatMap(found -> result.reproducer());
+    void print(SearchOutcome result, boolean isApplication, Function<Path, String> replay) {
+        RunOutcome outcome = result.run();
+
+        Optional<SavedSchedule> ofFailure = result.failingSchedule();
         output.headline(outcome, ", seed " + outcome.record().info().seed(), ofFailure.map(SavedSchedule::story));
-        ofFailure.ifPresent(reproducer -> printFailure(reproducer, result));
+        ofFailure.ifPresent(
+                reproducer -> printFailure(reproducer, result.investigation().orElseThrow()));
         if (isApplication) {
             result.comparison().ifPresent(comparison -> printLibrary(comparison, result));
         } else {
             result.comparison().ifPresent(comparison -> printComparison(comparison, outcome));
         }
-        SearchTotals totals = result.totals();
+        SearchStatistics search = result.statistics();
+        SearchTotals totals = search.totals();
         output.row(
                 "search",
                 String.join(
@@ -59,16 +62,16 @@ final class ExploreOutput {
                                 Formats.count(totals.elections(), "election"),
                                 Formats.count(totals.steps(StepKind.CRASH, StepKind.POWER), "restart"),
                                 Formats.count(totals.operations(), "operation"))
-                        + " in " + Formats.duration(result.searchTime().toNanos()));
+                        + " in " + Formats.duration(search.searchTime().toNanos()));
         if (result.reproducer().isEmpty() && totals.episodes() > 0) {
             printThoroughness(result, isApplication);
         }
-        if (result.unconfirmed() > 0) {
-            output.row("unknown", Formats.count(result.unconfirmed(), "failure") + " could not be confirmed");
+        if (search.unconfirmed() > 0) {
+            output.row("unknown", Formats.count(search.unconfirmed(), "failure") + " could not be confirmed");
         }
 
-        printInconclusive(result.inconclusive());
-        printCounts("accepted", result.accepted(), "episode");
+        printInconclusive(search.inconclusive());
+        printCounts("accepted", search.accepted(), "episode");
         for (Decision decision : outcome.verdict().rejected()) {
             output.row("id", decision.id() + "  " + decision.failure().name());
         }
@@ -76,18 +79,18 @@ final class ExploreOutput {
         ofFailure.ifPresent(reproducer -> output.command("replay", replay.apply(reproducer.file())));
     }
 
-    private void printFailure(SavedSchedule reproducer, Exploration.Result result) {
+    private void printFailure(SavedSchedule reproducer, Investigation found) {
         output.row(
                 "steps",
                 Formats.count(reproducer.steps(), "step") + ", shrunk from "
-                        + result.found().orElseThrow().originalSteps()
-                        + (result.replays().isEmpty()
+                        + found.failure().originalSteps()
+                        + (found.replays().isEmpty()
                                 ? "; not replayed"
-                                : "; " + Collections.frequency(result.replays(), true) + " of "
-                                        + result.replays().size() + " replays were the same"));
+                                : "; " + Collections.frequency(found.replays(), true) + " of "
+                                        + found.replays().size() + " replays were the same"));
         output.steps(reproducer.lines());
-        if (result.harm().isPresent()) {
-            SavedSchedule harm = result.harm().get();
+        if (found.harm().isPresent()) {
+            SavedSchedule harm = found.harm().get();
             output.row("harm", harm.story().violation());
             output.command("", Formats.count(harm.steps(), "step") + " in " + harm.file());
         } else if (reproducer.story().rule().isPresent()) {
@@ -127,9 +130,9 @@ final class ExploreOutput {
         output.out().println();
     }
 
-    private void printLibrary(ReferenceComparison comparison, Exploration.Result result) {
-        result.found()
-                .map(Suspect::evidence)
+    private void printLibrary(ReferenceComparison comparison, SearchOutcome result) {
+        result.investigation()
+                .map(found -> found.failure().evidence())
                 .filter(ReferenceEvidence.Sampled.class::isInstance)
                 .ifPresent(
                         trials -> output.row("against", comparison.reference().describe() + ": " + trials.describe()));
@@ -162,8 +165,7 @@ final class ExploreOutput {
                 .collect(Collectors.joining(", "));
     }
 
-    private void printSystemChecks(Exploration.Result result) {
-        SearchTotals totals = result.totals();
+    private void printSystemChecks(SearchTotals totals) {
         long applied =
                 totals.cases().values().stream().filter(cases -> cases > 0).count();
         output.row(
@@ -182,25 +184,21 @@ final class ExploreOutput {
     private void printFirstRequests(SearchTotals totals) {
         Map<String, Long> counts = new LinkedHashMap<>();
         for (MemberTransition transition : MemberTransition.values()) {
-            counts.put(
-                    transition.id(),
-                    totals.firstRequests().entrySet().stream()
-                            .filter(count -> count.getKey().endsWith(transition.id()))
-                            .mapToLong(Map.Entry::getValue)
-                            .sum());
+            counts.put(transition.id(), 0L);
         }
+        counts.putAll(totals.firstRequests(first -> first.transition().id()));
         output.row(
                 "first",
                 "requests right after " + describeCounts(counts) + "; " + Formats.count(totals.served(), "request")
                         + " served as required");
     }
 
-    private void printThoroughness(Exploration.Result result, boolean isApplication) {
-        SearchTotals totals = result.totals();
+    private void printThoroughness(SearchOutcome result, boolean isApplication) {
+        SearchTotals totals = result.statistics().totals();
         if (isApplication) {
             printApplicationChecks(totals);
         } else {
-            printSystemChecks(result);
+            printSystemChecks(totals);
         }
         output.row("api", totals.programs().describe());
         printFirstRequests(totals);

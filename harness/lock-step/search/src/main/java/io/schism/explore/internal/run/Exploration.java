@@ -13,7 +13,6 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.compare.Reference;
-import io.schism.explore.internal.compare.StepNeeds;
 import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.ProgramGuide;
 import io.schism.explore.internal.search.RandomSearch;
@@ -33,7 +32,6 @@ import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.ScopeItem.Kind;
-import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.store.RunLock;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
@@ -90,41 +88,6 @@ public final class Exploration {
         }
     }
 
-    /**
-     * The result of a search.
-     *
-     * @param serialTime the work within {@code searchTime} that more jobs do not speed up
-     * @param found the failure that makes the run invalid
-     * @param reproducer the schedule of that failure, or of the difference in behavior that fails the run
-     * @param needs the faults and the other settings in the schedule of that failure
-     * @param replays for each replay of that failure, whether it recurred and the nodes reacted as recorded
-     * @param harm a continuation of the reproducer in which a broken rule harms a client
-     * @param comparison the old and the undecided failures; empty without a reference
-     * @param change empty unless there is a reference that differs from the tested build
-     * @param accepted in how many episodes the baseline accepted a failure, by its id
-     * @param unconfirmed how many failures did not recur with fresh classes
-     * @param disksUnsupportedReason why no episode had disks, if none could
-     * @param skipped what else the search left out, each with its reason
-     */
-    public record Result(
-            RunOutcome outcome,
-            SearchTotals totals,
-            int jobs,
-            Duration searchTime,
-            Duration serialTime,
-            Optional<Suspect> found,
-            Optional<SavedSchedule> reproducer,
-            Optional<Needs> needs,
-            List<Boolean> replays,
-            Optional<SavedSchedule> harm,
-            Optional<ReferenceComparison> comparison,
-            Optional<ChangeReport> change,
-            Map<String, Long> accepted,
-            int unconfirmed,
-            InconclusiveEpisodes.Summary inconclusive,
-            Optional<String> disksUnsupportedReason,
-            List<String> skipped) {}
-
     /** Creates a search. {@code progress} receives one-line messages. */
     public Exploration(LockStepTarget target, Options options, Consumer<String> progress) {
         this.target = target;
@@ -170,7 +133,7 @@ public final class Exploration {
      * @throws UsageException if the system rejects the options; nothing has been created then. Also if a generator of
      *     an application throws.
      */
-    public Result execute() throws IOException {
+    public SearchOutcome execute() throws IOException {
         EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), target.settings(), jobs.lockStep());
         if (keepsSettings) {
             pool.keepSettings();
@@ -235,30 +198,14 @@ public final class Exploration {
             RunOutcome outcome = conclude(run, failures, scope, problem);
             Optional<FailureStory> lead = failures.found()
                     .flatMap(found -> FailureStory.ofLead(found.example().episode(), outcome.verdict()));
-            return new Result(
+            return new SearchOutcome(
                     outcome,
-                    progress.totals(),
-                    pool.size(),
-                    failures.searchTime(),
-                    failures.serialTime(),
-                    failures.found(),
+                    failures.statistics(),
                     failures.reproducer()
                             .map(saved -> new SavedSchedule(saved.file(), saved.lines(), lead.orElse(saved.story()))),
-                    failures.found()
-                            .map(found -> new StepNeeds(
-                                            target.system(),
-                                            pool,
-                                            options.voters().isPresent())
-                                    .of(found.example(), false)),
-                    failures.replays(),
-                    failures.harm(),
+                    failures.investigation(),
                     failures.listing().map(FailureListing::comparison),
-                    change,
-                    failures.accepted(),
-                    failures.unconfirmed().size(),
-                    inconclusive.summary(),
-                    pool.disksUnsupportedReason(),
-                    scope.skipped());
+                    change);
         }
     }
 
@@ -437,8 +384,9 @@ public final class Exploration {
 
     private CheckResult resultOfAllEpisodes(
             FailureSearch failures, SearchScope scope, Optional<String> problem, boolean hasOld) {
-        SearchTotals totals = progress.totals();
-        Map<String, Long> accepted = failures.accepted();
+        SearchStatistics statistics = failures.statistics();
+        SearchTotals totals = statistics.totals();
+        Map<String, Long> accepted = statistics.accepted();
         Optional<String> undecided = failures.listing().flatMap(FailureListing::doubt);
         Optional<String> error = problem.or(() -> missingReference)
                 .or(() -> failures.unconfirmed().stream().findFirst());
@@ -456,7 +404,7 @@ public final class Exploration {
         if (error.isEmpty() && gap.isEmpty()) {
             undecided.ifPresent(reason -> obstacles.add(ReferenceComparison.UNDECIDED_FAILURE));
         }
-        InconclusiveEpisodes.Summary inconclusive = failures.inconclusive().summary();
+        InconclusiveEpisodes.Summary inconclusive = statistics.inconclusive();
         boolean isApplication = target.application().isPresent();
         String summary = "no " + (accepted.isEmpty() && (!hasOld || isApplication) ? "" : "new ") + "violation "
                 + (isApplication ? "by the application " : "") + "in "

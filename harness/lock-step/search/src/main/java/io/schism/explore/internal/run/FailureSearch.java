@@ -13,6 +13,7 @@ import io.schism.explore.internal.compare.FailureGroup;
 import io.schism.explore.internal.compare.Fixes;
 import io.schism.explore.internal.compare.MinimalSchedules;
 import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.compare.StepNeeds;
 import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch;
@@ -438,12 +439,12 @@ final class FailureSearch {
         return reproducer.or(() -> change.flatMap(ChangeAnalysis::rejectedDifference));
     }
 
-    List<Boolean> replays() {
-        return List.copyOf(replays);
-    }
-
-    Optional<SavedSchedule> harm() {
-        return harm;
+    Optional<Investigation> investigation() {
+        return found.map(failure -> new Investigation(
+                failure,
+                new StepNeeds(target.system(), pool, options.voters().isPresent()).of(failure.example(), false),
+                List.copyOf(replays),
+                harm));
     }
 
     /** Returns the old and the undecided failures; empty without a reference. */
@@ -460,11 +461,6 @@ final class FailureSearch {
         return lastPassed;
     }
 
-    /** Returns in how many episodes the baseline accepted a failure, by its id. */
-    Map<String, Long> accepted() {
-        return accepted;
-    }
-
     List<String> unconfirmed() {
         return confirmation.unconfirmed();
     }
@@ -473,12 +469,16 @@ final class FailureSearch {
         return inconclusive;
     }
 
-    Duration searchTime() {
-        return searchTime;
-    }
-
-    /** Returns the {@link SerialTime} within the {@link #searchTime}. */
-    Duration serialTime() {
-        return serialTime;
+    SearchStatistics statistics() {
+        return new SearchStatistics(
+                progress.totals(),
+                pool.size(),
+                searchTime,
+                serialTime,
+                accepted,
+                unconfirmed().size(),
+                inconclusive.summary(),
+                pool.disksUnsupportedReason(),
+                scope.skipped());
     }
 }

@@ -76,10 +76,13 @@ public final class GuidedSearch {
         exploration.useJobs(jobs);
         exploration.seek(clues.guarantee(), clues.known());
         started.accept(exploration::stop);
-        Exploration.Result result = exploration.execute();
+        SearchOutcome result = exploration.execute();
         return result.reproducer()
                 .map(found -> new LockStepService.Found(
-                        found.file(), found.steps(), found.story().violation(), result.replays()));
+                        found.file(),
+                        found.steps(),
+                        found.story().violation(),
+                        result.investigation().map(Investigation::replays).orElse(List.of())));
     }
 
     /** Drops the timeouts, sizes and variations that a real-time run draws for itself. Episodes draw their own. */

@@ -38,6 +38,7 @@ final class SearchScope {
     /** What has had no case in this many episodes lacks more than time. */
     private static final int EPISODES_FOR_ALL_CASES = 30;
 
+    private static final String POWER_FAILURES = "power failures";
     private static final String MORE_TIME = "allow more time, or use a less busy machine";
 
     private final LockStepTarget target;
@@ -47,6 +48,10 @@ final class SearchScope {
     private final BooleanSupplier canMount;
     private final List<ScopeItem> skipped = new ArrayList<>();
     private Optional<ScopeItem> missingDisks = Optional.empty();
+
+    /** The skipped item that only follows from the missing disks. */
+    private Optional<String> impliedByDisks = Optional.empty();
+
     private volatile int minEpisodes = MIN_EPISODES;
     private boolean comparesChange;
 
@@ -89,7 +94,10 @@ final class SearchScope {
     /** Records whether the episodes had disks, and used them. Call this after the last, while the pool is open. */
     void inspectDisks(EpisodePool pool) {
         Optional<Omission> bypass = bypassOf(pool, servers);
-        bypass.ifPresent(why -> skip(Kind.DATA, "power failures", why.cause(), why.detail()));
+        bypass.ifPresent(why -> skip(Kind.DATA, POWER_FAILURES, why.cause(), why.detail()));
+        impliedByDisks = pool.disksUnsupportedReason()
+                .map(_ -> ExtraSteps.CRASH_POINTS.id())
+                .or(() -> bypass.map(_ -> POWER_FAILURES));
         missingDisks = pool.disksUnsupportedReason()
                 .map(reason -> new Omission(Cause.MACHINE, reason))
                 .or(() -> bypass)
@@ -135,13 +143,7 @@ final class SearchScope {
     /** Returns the scope of a search that has used its time. */
     Scope whole() {
         List<ScopeItem> items = new ArrayList<>(skipped);
-        // The kind of check has the same reason.
-        items.removeIf(item -> missingDisks
-                .filter(disks -> disks.omission()
-                        .orElseThrow()
-                        .detail()
-                        .equals(item.omission().orElseThrow().detail()))
-                .isPresent());
+        impliedByDisks.ifPresent(id -> items.removeIf(item -> item.id().equals(id)));
         items.add(missingDisks.orElseGet(() -> ScopeItem.checked(
                 Kind.CHECK,
                 CheckKind.DISK_FAULTS.id(),

@@ -7,15 +7,18 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodeCounts;
+import io.schism.lockstep.spi.engine.MemberTransitions.FirstRequest;
 import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.StepKind;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** What the episodes of a search did and checked. Thread-safe. */
 public final class SearchTotals {
@@ -23,7 +26,7 @@ public final class SearchTotals {
     private final Map<String, Long> cases = new LinkedHashMap<>();
 
     private final Map<String, Long> workloadCases = new TreeMap<>();
-    private final Map<String, Long> firstRequests = new TreeMap<>();
+    private final Map<FirstRequest, Long> firstRequests = new HashMap<>();
     private final Map<Tolerance, Long> tolerated = new EnumMap<>(Tolerance.class);
     private final ProgramTotals programs = new ProgramTotals();
     private long served;
@@ -59,7 +62,7 @@ public final class SearchTotals {
         fileFaults += episode.steps().stream()
                 .filter(step -> step.kind() == StepKind.CRASH_AT || step.kind() == StepKind.FAIL_AT)
                 .count();
-        counts.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
+        counts.firstRequests().forEach((kind, count) -> firstRequests.merge(kind, count, Long::sum));
         operations += episode.history().invocations();
         if (episode.shape().kind().application()) {
             addApplication(episode);
@@ -149,9 +152,11 @@ public final class SearchTotals {
         return Map.copyOf(tolerated);
     }
 
-    /** Returns the sums of {@link EpisodeCounts#firstRequests}. */
-    public synchronized Map<String, Long> firstRequests() {
-        return new TreeMap<>(firstRequests);
+    /** Returns the sums of {@link EpisodeCounts#firstRequests}, by a name of their kinds. */
+    public synchronized Map<String, Long> firstRequests(Function<FirstRequest, String> name) {
+        Map<String, Long> sums = new TreeMap<>();
+        firstRequests.forEach((kind, count) -> sums.merge(name.apply(kind), count, Long::sum));
+        return sums;
     }
 
     /** Returns the crashes and errors at file operations. Most are chosen within a step, so {@link #steps} lacks them. */

@@ -68,17 +68,15 @@ class ChangeAnalysisTest {
                 reference,
                 Optional.empty());
 
-        Exploration.Result result = new Exploration(target, shortest, line -> {}).execute();
+        SearchOutcome result = new Exploration(target, shortest, line -> {}).execute();
 
-        assertThat(result.outcome().verdict().verdict()).isEqualTo(verdict);
+        assertThat(result.run().verdict().verdict()).isEqualTo(verdict);
         assertThat(result.change().orElseThrow().differences())
                 .hasSize(differences)
-                .allMatch(
-                        difference -> Files.exists(result.outcome().directory().resolve(difference.reproducer())));
+                .allMatch(difference -> Files.exists(result.run().directory().resolve(difference.reproducer())));
     }
 
-    private Exploration.Result compareResponses(String flaw, Optional<String> binary, String baseline)
-            throws IOException {
+    private SearchOutcome compareResponses(String flaw, Optional<String> binary, String baseline) throws IOException {
         LockStepTarget target = new LockStepTarget(
                 new ToyStore(),
                 binary,
@@ -98,7 +96,7 @@ class ChangeAnalysisTest {
         return new Exploration(target, shortest, line -> {}).execute();
     }
 
-    private static List<ChangeReport.Response> responsesOf(Exploration.Result result) {
+    private static List<ChangeReport.Response> responsesOf(SearchOutcome result) {
         return result.change().orElseThrow().differences().stream()
                 .flatMap(difference -> Stream.ofNullable(difference.response()))
                 .toList();
@@ -107,26 +105,25 @@ class ChangeAnalysisTest {
     @Test
     @Tag("slow")
     void anotherResponseFailsTheRunUntilTheBaselineHasTheLineOfItsMessage() throws IOException {
-        Exploration.Result failed = compareResponses("picky", Optional.empty(), "[]");
-        String reason = failed.outcome().verdict().reason();
+        SearchOutcome failed = compareResponses("picky", Optional.empty(), "[]");
+        String reason = failed.run().verdict().reason();
 
-        assertThat(failed.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(failed.outcome().verdict().rejected()).map(Decision::id).containsExactly("626db54b");
+        assertThat(failed.run().verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(failed.run().verdict().rejected()).map(Decision::id).containsExactly("626db54b");
         assertThat(failed.reproducer().orElseThrow().steps()).isEqualTo(3);
 
-        Exploration.Result accepted =
-                compareResponses("picky", Optional.empty(), reason.substring(reason.indexOf("- {id")));
+        SearchOutcome accepted = compareResponses("picky", Optional.empty(), reason.substring(reason.indexOf("- {id")));
 
-        assertThat(accepted.outcome().verdict().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(accepted.run().verdict().verdict()).isEqualTo(Verdict.VALID);
         assertThat(responsesOf(accepted)).singleElement().matches(ChangeReport.Response::accepted);
     }
 
     @Test
     @Tag("slow")
     void anotherResponseIsTheAnswerIfOnlyASettingDiffers() throws IOException {
-        Exploration.Result result = compareResponses("picky", Optional.of("target/test-classes"), "[]");
+        SearchOutcome result = compareResponses("picky", Optional.of("target/test-classes"), "[]");
 
-        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.VALID);
         assertThat(responsesOf(result)).map(ChangeReport.Response::build).containsExactly("an error");
     }
 
@@ -137,10 +134,10 @@ class ChangeAnalysisTest {
         Exploration.Options oneEpisode = new Exploration.Options(
                 OptionalInt.of(1), Duration.ZERO, Duration.ZERO, 1, SearchFocus.NONE, reference, Optional.empty());
 
-        Exploration.Result result = new Exploration(target("miscount"), oneEpisode, line -> {}).execute();
+        SearchOutcome result = new Exploration(target("miscount"), oneEpisode, line -> {}).execute();
 
-        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.outcome().verdict().reason()).contains("too little was tested: 1 of 10 episodes");
+        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.run().verdict().reason()).contains("too little was tested: 1 of 10 episodes");
     }
 
     @Test
@@ -151,33 +148,34 @@ class ChangeAnalysisTest {
         Exploration.Options options = new Exploration.Options(
                 OptionalInt.of(1), limit, limit, 1, SearchFocus.NONE, reference, Optional.empty());
 
-        Exploration.Result result = new Exploration(target("miscount"), options, line -> {}).execute();
+        SearchOutcome result = new Exploration(target("miscount"), options, line -> {}).execute();
 
-        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.outcome().verdict().reason()).contains("Behavior differs");
-        assertThat(result.totals().episodes()).isOne();
+        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.run().verdict().reason()).contains("Behavior differs");
+        assertThat(result.statistics().totals().episodes()).isOne();
         assertThat(result.reproducer().orElseThrow().file()).exists().hasFileName("reproducer.schedule");
     }
 
     @Test
     @Tag("slow")
     void aSeedGivesTheSameGuidedEpisodesAndDifferencesForAnyNumberOfJobs() throws IOException {
-        Exploration.Result alone = compareWithJobs(1);
-        Exploration.Result together = compareWithJobs(3);
+        SearchOutcome alone = compareWithJobs(1);
+        SearchOutcome together = compareWithJobs(3);
 
-        assertThat(together.jobs()).isEqualTo(3);
-        assertThat(together.outcome().verdict().reason())
-                .isEqualTo(alone.outcome().verdict().reason())
+        assertThat(together.statistics().jobs()).isEqualTo(3);
+        assertThat(together.run().verdict().reason())
+                .isEqualTo(alone.run().verdict().reason())
                 .contains("10 episodes");
-        assertThat(together.totals().cases()).isEqualTo(alone.totals().cases());
+        assertThat(together.statistics().totals().cases())
+                .isEqualTo(alone.statistics().totals().cases());
         assertThat(together.change().orElseThrow().differences())
                 .isNotEmpty()
                 .isEqualTo(alone.change().orElseThrow().differences());
-        assertThat(together.outcome().directory().resolve("history.jsonl"))
-                .hasSameTextualContentAs(alone.outcome().directory().resolve("history.jsonl"));
+        assertThat(together.run().directory().resolve("history.jsonl"))
+                .hasSameTextualContentAs(alone.run().directory().resolve("history.jsonl"));
     }
 
-    private Exploration.Result compareWithJobs(int jobs) throws IOException {
+    private SearchOutcome compareWithJobs(int jobs) throws IOException {
         ReferenceOptions reference = ReferenceOptions.of(Optional.of("target/test-classes"), true);
         Exploration.Options shortest = new Exploration.Options(
                 OptionalInt.of(1),

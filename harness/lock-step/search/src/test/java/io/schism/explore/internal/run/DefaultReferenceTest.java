@@ -36,9 +36,9 @@ class DefaultReferenceTest {
                 ReferenceOptions.of(Optional.empty(), acceptsOld),
                 Optional.empty());
 
-        Exploration.Result result = new Exploration(target, shortest, line -> {}).execute();
+        SearchOutcome result = new Exploration(target, shortest, line -> {}).execute();
 
-        assertThat(result.outcome().verdict().verdict()).isEqualTo(verdict);
+        assertThat(result.run().verdict().verdict()).isEqualTo(verdict);
         assertThat(result.comparison().isPresent()).isEqualTo(Files.exists(Path.of(release)));
     }
 

@@ -25,7 +25,7 @@ class FailedSetupTest {
     @TempDir
     Path runs;
 
-    private Exploration.Result search(String flaw, boolean withReference) throws IOException {
+    private SearchOutcome search(String flaw, boolean withReference) throws IOException {
         LockStepTarget target = new LockStepTarget(
                 new ToyStore(),
                 Optional.empty(),
@@ -45,11 +45,11 @@ class FailedSetupTest {
     @ParameterizedTest
     @ValueSource(strings = {"uninitialized", "wrapped_assertion"})
     void aBugAtTheFirstStartIsNewIfTheReferenceStarts(String flaw) throws IOException {
-        Exploration.Result result = search(flaw, true);
+        SearchOutcome result = search(flaw, true);
 
-        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reproducer().orElseThrow().file()).content().contains("check-setup");
-        assertThat(result.replays()).containsOnly(true);
+        assertThat(result.investigation().orElseThrow().replays()).containsOnly(true);
         assertThat(result.reproducer().orElseThrow().story().events())
                 .containsExactly("A cluster of 1 voter was forming.");
     }
@@ -72,9 +72,9 @@ class FailedSetupTest {
     @CsvSource({"misconfigured, true", "wrapped_rejection, true", "uninitialized, false"})
     void anExitThatTheSettingsOrTheAdapterMayHaveCausedIsUnknown(String flaw, boolean withReference)
             throws IOException {
-        Exploration.Result result = search(flaw, withReference);
+        SearchOutcome result = search(flaw, withReference);
 
-        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.outcome().verdict().reason()).contains("the cluster did not start");
+        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.run().verdict().reason()).contains("the cluster did not start");
     }
 }

@@ -139,7 +139,7 @@ class SearchScopeTest {
     private RunVerdict search(String flaw, Duration shrinkLimit, Set<ExtraSteps> extras) throws IOException {
         return new Exploration(target(flaw), options(shrinkLimit, extras), line -> {})
                 .execute()
-                .outcome()
+                .run()
                 .verdict();
     }
 

@@ -51,6 +51,9 @@ class SkippedScenariosTest {
                 focus,
                 ReferenceOptions.of(Optional.empty(), true),
                 extraSteps);
-        return new Exploration(target, options, line -> {}).execute().skipped();
+        return new Exploration(target, options, line -> {})
+                .execute()
+                .statistics()
+                .skipped();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.MemberTransitions.FirstRequest;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
@@ -57,7 +58,7 @@ class FirstRequestsTest {
                 .allMatch(Episode::conclusive)
                 .flatMap(Episode::violations)
                 .isEmpty();
-        assertThat(totals.firstRequests())
+        assertThat(totals.firstRequests(FirstRequest::id))
                 .containsKeys(
                         "read-after-restart",
                         "write-after-restart",
