@@ -3,6 +3,7 @@ package io.schism.api.application;
 import io.schism.api.application.CasePlayer.Counterexample;
 import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.spi.request.RequestOutcomes;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.text.ConsoleText;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
@@ -10,6 +11,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.verdict.Failure;
@@ -36,13 +38,15 @@ public final class StandaloneReport {
                 .map(group -> group.stream().map(Counterexample::failure).toList())
                 .toList();
         failures = groups.stream().flatMap(List::stream).toList();
-        result = new Result(
-                !failures.isEmpty() ? Verdict.INVALID : stopped.isPresent() ? Verdict.UNKNOWN : Verdict.VALID,
-                stopped.map(reason -> String.valueOf(reason.getMessage())).orElse(""),
+        Optional<String> unsupported = stopped.map(reason -> String.valueOf(reason.getMessage()));
+        result = Judge.of(
                 groups.stream().map(group -> findingOf(application, group)).toList(),
+                unsupported.map(reason -> new Problem(Problem.Kind.STOPPED, reason)).stream()
+                        .toList(),
                 failures.isEmpty() && stopped.isEmpty()
                         ? StandaloneScope.of(application, search)
-                        : StandaloneScope.exclusions(search));
+                        : StandaloneScope.exclusions(search),
+                unsupported.orElse(""));
         cause = failures.stream()
                 .flatMap(failure -> failure.thrown().stream())
                 .findFirst()

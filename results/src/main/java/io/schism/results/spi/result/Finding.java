@@ -34,6 +34,9 @@ import java.util.stream.Stream;
  * @param diagnosis its cause, and what it needs
  * @param steps the length of its reproducer, if that is a schedule that a search has listed; otherwise 0
  * @param caveat such as {@code known up to 3.7.5}, if the tested version is newer than its known bug; otherwise empty
+ * @param reason what the status rests on: the reason of a baseline entry, or the comparison with the reference; may be
+ *     empty
+ * @param hasConsequences whether some failures have this id only because they are presumed to follow from the first
  */
 public record Finding(
         String id,
@@ -46,7 +49,9 @@ public record Finding(
         long episodes,
         Diagnosis diagnosis,
         int steps,
-        String caveat) {
+        String caveat,
+        String reason,
+        boolean hasConsequences) {
     /** The step of {@link #WORST_FIRST} that ranks by {@link #risk}, and then by the harm that was seen. */
     public static final Comparator<Finding> MOST_HARMFUL =
             Comparator.comparing(Finding::risk).thenComparing(Finding::harm);
@@ -81,9 +86,42 @@ public record Finding(
                 reproducer,
                 failures.stream().map(Failure::anomaly).distinct().toList(),
                 1,
-                Diagnosis.of(failures.get(0).anomaly(), Optional.empty(), "", new Needs(List.of(), Map.of(), false)),
+                undiagnosed(failures.get(0)),
                 0,
-                "");
+                "",
+                "",
+                false);
+    }
+
+    /** Returns the finding of the failures of one run that share an id. */
+    public static Finding of(
+            String id,
+            TestTarget target,
+            Status status,
+            String reason,
+            List<Failure> failures,
+            boolean hasConsequences) {
+        Failure lead = failures.get(0);
+        List<Anomaly> anomalies =
+                failures.stream().map(Failure::anomaly).distinct().toList();
+        return new Finding(
+                id,
+                target,
+                status,
+                Harm.of(lead.anomaly()),
+                failures,
+                Optional.empty(),
+                anomalies,
+                1,
+                undiagnosed(lead),
+                0,
+                "",
+                reason,
+                hasConsequences);
+    }
+
+    private static Diagnosis undiagnosed(Failure lead) {
+        return Diagnosis.of(lead.anomaly(), Optional.empty(), "", new Needs(List.of(), Map.of(), false));
     }
 
     /** Returns the finding of the failures of one run that share an id. */
@@ -117,7 +155,9 @@ public record Finding(
                 example.count(),
                 diagnosis,
                 steps,
-                caveat);
+                caveat,
+                example.comparison().describe(),
+                false);
     }
 
     /** Returns the harm of a failure, by its evidence in the result of its run if that lists any. */
@@ -176,6 +216,16 @@ public record Finding(
         return failures.get(0);
     }
 
+    /** Returns the {@link #lead}, with the number of violations in all failures. */
+    public Failure failure() {
+        return failures.stream().reduce(Failure::plus).orElseThrow();
+    }
+
+    /** Returns whether it is accepted or old, and so does not fail the test. */
+    public boolean passes() {
+        return status.passes();
+    }
+
     /** Returns the most harmful of its {@link #anomalies}. */
     public Anomaly anomaly() {
         return anomalies.get(0);
@@ -215,6 +265,19 @@ public record Finding(
 
     /** Returns a copy with a reproducer. */
     public Finding withReproducer(Optional<Path> file) {
-        return new Finding(id, target, status, harm, failures, file, anomalies, episodes, diagnosis, steps, caveat);
+        return new Finding(
+                id,
+                target,
+                status,
+                harm,
+                failures,
+                file,
+                anomalies,
+                episodes,
+                diagnosis,
+                steps,
+                caveat,
+                reason,
+                hasConsequences);
     }
 }

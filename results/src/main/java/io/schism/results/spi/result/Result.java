@@ -1,36 +1,39 @@
 package io.schism.results.spi.result;
 
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * How a run, a search, a campaign or a tuning ended. Every output starts with its {@link Opening}. Immutable.
+ * How a run, a search, a campaign or a tuning ended. Only the {@code Judge} and the readers of stored files make one.
+ * Every output starts with its {@link Opening}. Immutable.
  *
- * @param verdict never valid if the scope has an {@linkplain Scope#obstacle obstacle}
+ * @param accepted whether it is valid although there are findings
  * @param reason the reason for the verdict, in one line
+ * @param assessment the three results of which the verdict is the worst
  * @param findings in the order of {@link Finding#WORST_FIRST}; those of equal rank keep their order
- * @param accepted whether a valid verdict is called {@code accepted}
+ * @param observed what the verdict rests on, apart from the findings
+ * @param attribution what explains the failures of a run; of anything else, only the failures
  */
-public record Result(Verdict verdict, String reason, List<Finding> findings, Scope scope, boolean accepted) {
+public record Result(
+        Verdict verdict,
+        boolean accepted,
+        String reason,
+        Assessment assessment,
+        List<Finding> findings,
+        Observed observed,
+        Attribution attribution) {
     public Result {
         findings = findings.stream().sorted(Finding.WORST_FIRST).toList();
-        Optional<ScopeItem> obstacle = scope.obstacle();
-        if (verdict == Verdict.VALID && obstacle.isPresent()) {
-            verdict = Verdict.UNKNOWN;
-            reason = ScopeText.obstacle(obstacle.get());
-        }
     }
 
-    /** Creates a result that is called {@code accepted} if it is valid although there are findings. */
-    public Result(Verdict verdict, String reason, List<Finding> findings, Scope scope) {
-        this(verdict, reason, findings, scope, !findings.isEmpty());
-    }
-
-    /** Returns the result of one run. Failures that have not been decided count as new, and have no id. */
-    public static Result of(RunVerdict run, TestTarget target) {
+    /** Returns the result of one run. */
+    public static Result of(RunVerdict run) {
+        TestTarget target = new TestTarget("", "", "", false);
         List<Finding> findings = run.decisions().isEmpty()
                 ? run.failures().stream()
                         .map(failure -> new Finding(
@@ -44,22 +47,58 @@ public record Result(Verdict verdict, String reason, List<Finding> findings, Sco
                 : run.decisions().stream()
                         .map(decision -> Finding.of(decision, target, Finding.harmOf(decision.failure(), run.result())))
                         .toList();
-        return new Result(run.verdict(), run.reason(), findings, RunScope.of(run.result()));
+        return new Result(
+                run.verdict(),
+                run.verdict() == Verdict.VALID && !findings.isEmpty(),
+                run.reason(),
+                run.assessment(),
+                findings,
+                Observed.of(Observed.NO_CHECKS).withScope(RunScope.of(run.result())),
+                Attribution.of(run.failures()));
     }
 
-    /** Returns the result of one run for its own outputs, which name the target themselves. */
-    public static Result of(RunVerdict run) {
-        return of(run, new TestTarget("", "", "", false));
+    /** Returns the combined result of the checkers, which ignores the baseline and the reference. */
+    public CheckResult checks() {
+        return observed.checks();
+    }
+
+    /** Returns what was checked, and what was left out. */
+    public Scope scope() {
+        return observed.scope();
+    }
+
+    /** Returns the findings that have an id and a status. Until a baseline is applied, a run's have neither. */
+    public List<Finding> decided() {
+        return findings.stream().filter(finding -> !finding.id().isEmpty()).toList();
+    }
+
+    /** Returns the findings that are accepted or old. */
+    public List<Finding> passing() {
+        return findings.stream().filter(Finding::passes).toList();
+    }
+
+    /** Returns the {@link #decided} findings that are new, followed by the undecided ones. */
+    public List<Finding> rejected() {
+        return decided().stream().filter(finding -> !finding.passes()).toList();
     }
 
     /** Returns the id of the verdict, or {@code accepted}. */
     public String status() {
-        return verdict == Verdict.VALID && accepted ? "accepted" : verdict.id();
+        return accepted ? "accepted" : verdict.id();
+    }
+
+    /**
+     * Returns this result as a campaign presents it. Its files call it {@code accepted} only if it lists failures that
+     * the reference has too, and {@code valid} if all are in the baseline.
+     */
+    public Result ofCampaign(boolean listsOld) {
+        return new Result(
+                verdict, verdict == Verdict.VALID && listsOld, reason, assessment, findings, observed, attribution);
     }
 
     /** Returns what follows the status, such as {@code without disk faults}; may be empty. */
     public String qualifier() {
         // A violation stands whatever else was checked.
-        return verdict == Verdict.INVALID ? "" : ScopeText.without(scope);
+        return verdict == Verdict.INVALID ? "" : ScopeText.without(scope());
     }
 }

@@ -1,6 +1,5 @@
 package io.schism.results.spi.result;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,9 +64,9 @@ public final class RunScope {
             run.find(ProtocolReport.NAME)
                     .flatMap(protocol -> protocol.details(ProtocolReport.class))
                     .filter(report -> !report.notChecked().isEmpty())
-                    .ifPresent(report -> items.add(raftRules(report)));
+                    .ifPresent(report -> items.add(ScopeItem.raftRules(report)));
         }
-        run.allGuarantees().forEach(guarantee -> items.add(itemOf(guarantee)));
+        run.allGuarantees().forEach(guarantee -> items.add(ScopeItem.of(guarantee)));
         CoverageSummary.counts(run).forEach((condition, count) -> {
             if (count != null) {
                 items.add(ScopeItem.checked(Kind.CONDITION, condition.id(), count));
@@ -125,19 +123,6 @@ public final class RunScope {
                 && obstacles.size() == lacking.size();
     }
 
-    /** Returns the check of Raft's rules. One that broke off, or left out a part of the trace, does not count. */
-    public static ScopeItem raftRules(ProtocolReport report) {
-        if (report.notChecked().isEmpty()) {
-            return ScopeItem.checked(Kind.CHECK, CheckKind.RAFT_RULES.id(), report.messages());
-        }
-        String extent =
-                report.messages() == 0 ? "" : "incomplete after " + Formats.count(report.messages(), "message") + ": ";
-        return ScopeItem.leftOut(
-                CheckKind.RAFT_RULES,
-                Omission.Cause.TARGET,
-                extent + report.notChecked().get(0));
-    }
-
     /** Lists all, because a campaign can make up for some, such as {@code too-few-episodes}, and not for others. */
     private static Assessment.Obstacles obstaclesOf(Scope scope) {
         return new Assessment.Obstacles(scope.items().stream()
@@ -161,16 +146,6 @@ public final class RunScope {
                 .flatMap(details -> details.items().stream())
                 .flatMap(entry -> entry.item().stream())
                 .toList());
-    }
-
-    private static ScopeItem itemOf(Guarantee guarantee) {
-        ScopeItem item = ScopeItem.checked(Kind.GUARANTEE, guarantee.id(), guarantee.checked())
-                .excusing(guarantee.excusedCases());
-        Stream<String> rules =
-                guarantee.excused().stream().map(group -> group.rule().id());
-        return guarantee.excused().isEmpty()
-                ? item
-                : item.because(Omission.Cause.EXCUSED, rules.collect(Collectors.joining(", ")));
     }
 
     private static String idOf(Enum<?> constant) {

@@ -12,9 +12,13 @@ import java.util.stream.Stream;
  * What a result has checked, and what it has left out. Immutable.
  *
  * @param items by kind; those with the same kind, id and target are added up
- * @see RunScope
+ * @see Observed#scope
+ *
  */
 public record Scope(List<ScopeItem> items) {
+    /** Labels the scope in reasons, in the ids of obstacles and in files. */
+    public static final String NAME = "scope";
+
     public static final Scope EMPTY = new Scope(List.of());
 
     public Scope {
@@ -54,6 +58,15 @@ public record Scope(List<ScopeItem> items) {
     /** Returns the first item that makes the result unknown; empty if the scope allows a valid verdict. */
     public Optional<ScopeItem> obstacle() {
         return items.stream().filter(ScopeItem::preventsValid).findFirst();
+    }
+
+    /** Returns an id for each obstacle, because a campaign can make up for some, such as {@code too-few-episodes}. */
+    public List<String> obstacleIds() {
+        return items.stream()
+                .filter(ScopeItem::preventsValid)
+                .map(item -> (item.kind() == ScopeItem.Kind.WORK ? "too-few-" : "")
+                        + item.id().replace(' ', '-'))
+                .toList();
     }
 
     /** Returns the kinds of check that could not be made, on any target. */

@@ -1,8 +1,12 @@
 package io.schism.results.spi.result;
 
+import io.schism.base.spi.text.Formats;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
@@ -55,6 +59,30 @@ public record ScopeItem(
     /** Returns a kind of check that was not made at all. */
     public static ScopeItem leftOut(CheckKind check, Omission.Cause cause, String detail) {
         return leftOut(Kind.CHECK, check.id(), cause, detail);
+    }
+
+    /** Returns the check of Raft's rules. One that broke off, or left out a part of the trace, does not count. */
+    public static ScopeItem raftRules(ProtocolReport report) {
+        if (report.notChecked().isEmpty()) {
+            return checked(Kind.CHECK, CheckKind.RAFT_RULES.id(), report.messages());
+        }
+        String extent =
+                report.messages() == 0 ? "" : "incomplete after " + Formats.count(report.messages(), "message") + ": ";
+        return leftOut(
+                CheckKind.RAFT_RULES,
+                Omission.Cause.TARGET,
+                extent + report.notChecked().get(0));
+    }
+
+    /** Returns the checked and the excused cases of a guarantee. */
+    static ScopeItem of(Guarantee guarantee) {
+        ScopeItem item =
+                checked(Kind.GUARANTEE, guarantee.id(), guarantee.checked()).excusing(guarantee.excusedCases());
+        Stream<String> rules =
+                guarantee.excused().stream().map(group -> group.rule().id());
+        return guarantee.excused().isEmpty()
+                ? item
+                : item.because(Omission.Cause.EXCUSED, rules.collect(Collectors.joining(", ")));
     }
 
     /** Returns a copy that the user has asked for by name. */

@@ -3,9 +3,9 @@ package io.schism.results.spi.web;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.OpeningText;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
-import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunIndex.Entry;
 import io.schism.results.spi.store.RunLock;
@@ -139,7 +139,7 @@ final class RunList {
         if (verdict == null) {
             return Optional.empty();
         }
-        Result bare = new Result(verdict, run.reason(), List.of(), Scope.EMPTY);
+        Result bare = stated(verdict, run.reason(), Result.of(RunVerdict.of(Observed.NO_CHECKS)));
         if (verdict == Verdict.INVALID) {
             return Optional.of(bare); // its evidence is large, and would not change its line
         }
@@ -147,11 +147,22 @@ final class RunList {
             return run.directory()
                     .readVerdict()
                     .map(checked -> Result.of(RunVerdict.of(checked)))
-                    .map(checked -> new Result(verdict, run.reason(), checked.findings(), checked.scope()));
+                    .map(checked -> stated(verdict, run.reason(), checked));
         } catch (RunStoreException damaged) {
             String reason = verdict == Verdict.VALID ? "verdict.json is damaged" : run.reason();
-            return Optional.of(new Result(Verdict.UNKNOWN, reason, List.of(), Scope.EMPTY));
+            return Optional.of(stated(Verdict.UNKNOWN, reason, bare));
         }
+    }
+
+    private static Result stated(Verdict verdict, String reason, Result of) {
+        return new Result(
+                verdict,
+                verdict == Verdict.VALID && !of.findings().isEmpty(),
+                reason,
+                of.assessment(),
+                of.findings(),
+                of.observed(),
+                of.attribution());
     }
 
     private static String page(RequestTarget query, int page) {

@@ -66,6 +66,8 @@ class FindingTest {
                 1,
                 new Diagnosis(cause, "", "", leadsTo, new Needs(List.of(), Map.of(), false)),
                 0,
-                "");
+                "",
+                "",
+                false);
     }
 }

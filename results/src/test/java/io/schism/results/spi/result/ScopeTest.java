@@ -6,6 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.ScopeItem.Kind;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ class ScopeTest {
     private static final ScopeItem NO_DISKS = ScopeItem.leftOut(CheckKind.DISK_FAULTS, Cause.MACHINE, "no FUSE");
 
     private static Result valid(ScopeItem... items) {
-        return new Result(Verdict.VALID, "no violation", List.of(), Scope.of(items));
+        return Result.of(RunVerdict.of(RunScope.add(CheckResult.valid("set", "no violation"), Scope.of(items))));
     }
 
     @Test
@@ -53,7 +54,7 @@ class ScopeTest {
 
         assertThat(valid(episodes).reason()).isEqualTo("too little was tested: 6 of 10 episodes");
         assertThat(valid(episodes, episodes).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(valid(episodes.on("a"), episodes.on("b")).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(Scope.of(episodes.on("a"), episodes.on("b")).obstacle()).isPresent();
     }
 
     @Test

@@ -112,7 +112,7 @@ final class RealTimeScope {
         if (configuration.protocol() == ProtocolMode.OFF) {
             all.add(ScopeItem.leftOut(CheckKind.RAFT_RULES, Cause.NOT_REACHED, "--protocol off"));
         } else if (protocol.isPresent()) {
-            all.add(RunScope.raftRules(protocol.get()));
+            all.add(ScopeItem.raftRules(protocol.get()));
         } else if (!configuration.endpoints().isEmpty()) {
             all.add(ScopeItem.leftOut(CheckKind.RAFT_RULES, Cause.TARGET, "--endpoints cannot see peer traffic"));
         } else {

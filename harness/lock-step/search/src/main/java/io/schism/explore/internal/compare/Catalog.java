@@ -99,7 +99,9 @@ public final class Catalog {
                 episodes,
                 Diagnosis.of(anomalies.get(0), find(bug), version(), new Needs(List.of(), Map.of(), false)),
                 0,
-                "");
+                "",
+                "",
+                false);
     }
 
     StepNeeds needs() {

@@ -2,6 +2,7 @@ package io.schism.maelstromcli.internal.command;
 
 import static java.util.stream.Collectors.joining;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
@@ -16,6 +17,7 @@ import io.schism.results.spi.report.OpeningText;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
@@ -48,11 +50,15 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
         List<Finding> findings =
                 cause().filter(cause -> cause.verdict() == Verdict.INVALID).map(LabReport::finding).stream()
                         .toList();
-        return new Result(
-                cause().map(CaseOutcome::verdict).orElse(Verdict.VALID),
-                cause().map(CaseOutcome::reason).orElse(Formats.count(outcomes.size(), "case") + " passed"),
+        return Judge.of(
                 findings,
-                new Scope(Stream.of(LabCase.values()).map(this::scopeOf).toList()));
+                cause()
+                        .filter(cause -> cause.verdict() == Verdict.UNKNOWN)
+                        .map(cause -> new Problem(Problem.Kind.SHORTFALL, cause.reason()))
+                        .stream()
+                        .toList(),
+                new Scope(Stream.of(LabCase.values()).map(this::scopeOf).toList()),
+                cause().map(CaseOutcome::reason).orElse(Formats.count(outcomes.size(), "case") + " passed"));
     }
 
     private static Finding finding(CaseOutcome failed) {

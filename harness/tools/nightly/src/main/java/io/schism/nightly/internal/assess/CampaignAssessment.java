@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.assess;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
@@ -134,7 +135,7 @@ public final class CampaignAssessment {
      * failures make it {@code accepted}; one whose failures are all in the baseline is valid.
      */
     public Result result() {
-        return new Result(verdict(), reason(), findings(), scope.tested(), survey.hasOld());
+        return Judge.ofAdvice(verdict(), reason(), findings(), scope.tested()).ofCampaign(survey.hasOld());
     }
 
     private List<Finding> findings() {

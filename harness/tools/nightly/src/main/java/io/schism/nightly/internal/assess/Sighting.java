@@ -91,7 +91,9 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
                         1,
                         finding.diagnosis(),
                         0,
-                        finding.caveat()))
+                        finding.caveat(),
+                        finding.reason(),
+                        false))
                 .map(other -> new Sighting(campaign, run, other));
         return Stream.concat(Stream.of(this), others);
     }

@@ -301,7 +301,9 @@ public record CampaignRun(
                 1,
                 diagnosisOf(worstFirst.get(0)),
                 0,
-                "");
+                "",
+                decision.reason(),
+                decision.hasConsequences());
     }
 
     /** Completes a finding that the run has {@linkplain Finding#passedOver passed over} with its id and its target. */
@@ -326,7 +328,9 @@ public record CampaignRun(
                 listed.episodes(),
                 listed.diagnosis(),
                 listed.steps(),
-                listed.caveat());
+                listed.caveat(),
+                "",
+                false);
     }
 
     /** Returns {@link RunRequest#workload}. */

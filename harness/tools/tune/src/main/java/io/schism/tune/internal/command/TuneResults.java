@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.check.Harm;
@@ -33,7 +34,7 @@ final class TuneResults {
                 ? Stream.empty()
                 : Health.of(observed).serious().stream()
                         .map(problem -> finding("health", problem.id(), problem.message(), Harm.OUTAGE));
-        return new Result(
+        return Judge.ofAdvice(
                 verdict, reason, Stream.concat(unmet.stream(), unhealthy).toList(), scope);
     }
 
