@@ -1,3 +1,4 @@
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -20,6 +21,7 @@ public record Stutter(Node node, SharedProcesses processes) implements Fault {
         @Override
         public List<FaultFamily> families() {
             List<FaultVariant> variants = FaultVariant.of("Pauses %s five times for 200 ms.")
+                    .causes(Effect.SUSPENDS)
                     .verifiedBy("the process state")
                     .instantaneous()
                     .forEach(List.of(Target.ONE, Target.LEADER),
@@ -35,7 +37,7 @@ public record Stutter(Node node, SharedProcesses processes) implements Fault {
 
     @Override
     public Impact impact() {
-        return Impact.on(List.of(node));
+        return Impact.down(List.of(node));
     }
 
     @Override

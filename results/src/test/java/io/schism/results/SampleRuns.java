@@ -10,6 +10,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.availability.Availability;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.stats.Statistics;
 import io.schism.results.spi.run.RunInfo;
@@ -63,6 +64,7 @@ public final class SampleRuns {
                         6,
                         "pause",
                         "majority",
+                        StoredEffects.byName("pause", "majority"),
                         "pause a majority",
                         new FaultPeriod.Reach(List.of(), List.of(), List.of()),
                         new FaultPeriod.Timing(29 * SECOND, null, null, null, 0),
@@ -83,6 +85,7 @@ public final class SampleRuns {
                 id,
                 family,
                 "",
+                StoredEffects.byName(family, ""),
                 name,
                 new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
                 new FaultPeriod.Timing(

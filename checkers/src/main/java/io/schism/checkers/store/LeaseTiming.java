@@ -1,5 +1,6 @@
 package io.schism.checkers.store;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -204,7 +205,7 @@ final class LeaseTiming {
      * forward keep-alives, and a new leader restarts each TTL by its own clock.
      */
     private Predicate<FaultPeriod> skewsLeader(long from, long to) {
-        return fault -> fault.skewsClocks()
+        return fault -> fault.has(Effect.SKEWS_CLOCK)
                 && (fault.targets().isEmpty()
                         || leaders.between(from, to)
                                 .map(nodes -> nodes.stream().anyMatch(fault::affects))

@@ -1,7 +1,7 @@
 package io.schism.checkers.store;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -25,7 +25,9 @@ final class PowerFailures {
 
     /** Records an operation of the nemesis, and returns whether it is the beginning of a power failure. */
     boolean fault(Operation operation) {
-        if (FaultTimeline.begunBy(operation).filter(FaultPeriod::cutsPower).isPresent()) {
+        if (FaultTimeline.begunBy(operation)
+                .filter(fault -> fault.has(Effect.LOSES_UNSYNCED))
+                .isPresent()) {
             beforeFailure = highest;
             failureIndex = operation.index();
             return true;

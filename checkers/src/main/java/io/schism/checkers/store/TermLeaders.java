@@ -1,7 +1,7 @@
 package io.schism.checkers.store;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.spi.history.FaultTimeline.Phase;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ final class TermLeaders {
             return;
         }
         FaultTimeline.begunBy(operation)
-                .filter(FaultPeriod::restoresSnapshot)
+                .filter(fault -> fault.has(Effect.RESTORES_SNAPSHOT))
                 .ifPresent(restore -> restoredAt = Math.min(restoredAt, restore.from()));
         if (Phase.of(operation).orElse(null) == Phase.LEADER_OBSERVED
                 && operation.value() instanceof Map<?, ?> value

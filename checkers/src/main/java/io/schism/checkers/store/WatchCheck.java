@@ -2,9 +2,9 @@ package io.schism.checkers.store;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.store.PendingViolation.Stage;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
@@ -205,7 +205,7 @@ final class WatchCheck {
         while (!suspects.isEmpty() && suspects.element().until <= time) {
             Suspect suspect = suspects.remove();
             if (previous.checkUnless(
-                    faults.exemption(COMPACTED, FaultPeriod::compacts, suspect.since, suspect.until))) {
+                    faults.exemption(COMPACTED, fault -> fault.has(Effect.COMPACTS), suspect.since, suspect.until))) {
                 violations.add(suspect.violation);
             }
         }

@@ -186,7 +186,7 @@ class CustomSystemIT {
         assertThat(runs.resolve("latest/faults.jsonl"))
                 .as(output)
                 .content(StandardCharsets.UTF_8)
-                .contains("was paused 5 of 5 times");
+                .contains("was paused 5 of 5 times", "\"effects\":[\"suspends\"]");
     }
 
     @Test

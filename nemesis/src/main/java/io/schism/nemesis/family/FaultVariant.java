@@ -1,6 +1,7 @@
 package io.schism.nemesis.family;
 
 import io.schism.checkers.UsageException;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
@@ -25,6 +26,7 @@ import java.util.function.Function;
  *
  * <pre>{@code
  * FaultVariant.of("Sets the wall clock forward or back.")
+ *         .causes(Effect.SKEWS_CLOCK)
  *         .verifiedBy("the clock offset, read from the node")
  *         .needs(Control.CLOCKS, ClockControl::unsupportedReason)
  *         .parameters(OFFSET)
@@ -46,7 +48,7 @@ public final class FaultVariant {
     private final List<Target> targets;
     private final List<Parameter<?>> parameters;
     private final Map<Control<?>, Function<Controls, Optional<String>>> needs;
-    private final Function<SharedProcesses, Optional<String>> processNeed;
+    private final List<Effect> effects;
     private final Factory factory;
 
     private FaultVariant(Builder description, String name, Optional<Target> target, Factory factory) {
@@ -68,7 +70,7 @@ public final class FaultVariant {
         this.targets = description.targets;
         this.parameters = description.parameters;
         this.needs = new LinkedHashMap<>(description.needs);
-        this.processNeed = description.processNeed;
+        this.effects = description.effects;
         this.factory = factory;
     }
 
@@ -85,6 +87,11 @@ public final class FaultVariant {
     /** Returns the one-sentence description. */
     public String summary() {
         return summary;
+    }
+
+    /** Returns what the fault does to its targets. */
+    public List<Effect> effects() {
+        return effects;
     }
 
     /** Returns a description of the measurement that verifies the fault. */
@@ -167,7 +174,7 @@ public final class FaultVariant {
         return needs.values().stream()
                 .flatMap(need -> need.apply(controls).stream())
                 .findFirst()
-                .or(() -> processNeed.apply(controls.processes()))
+                .or(() -> unsupportedReason(controls.processes()))
                 .or(() -> controls.cluster().rolesUnsupportedReason().filter(reason -> aimsAtRole));
     }
 
@@ -175,6 +182,16 @@ public final class FaultVariant {
     public Optional<String> unsupportedReason(PlannedFault planned, Controls controls) {
         return unsupportedReason(controls)
                 .or(() -> controls.cluster().rolesUnsupportedReason().filter(reason -> planned.namesRole()));
+    }
+
+    private Optional<String> unsupportedReason(SharedProcesses processes) {
+        if (effects.contains(Effect.KILLS) || effects.contains(Effect.RESTARTS)) {
+            return processes.killUnsupportedReason();
+        }
+        // A control such as the freezer suspends nodes by its own means.
+        return effects.contains(Effect.SUSPENDS) && needs.isEmpty()
+                ? processes.pauseUnsupportedReason()
+                : Optional.empty();
     }
 
     /**
@@ -235,7 +252,7 @@ public final class FaultVariant {
     public static final class Builder {
         private final String summary;
         private final Map<Control<?>, Function<Controls, Optional<String>>> needs = new LinkedHashMap<>();
-        private Function<SharedProcesses, Optional<String>> processNeed = processes -> Optional.empty();
+        private List<Effect> effects = List.of();
         private String evidence = "";
         private Intensity intensity = Intensity.LOW;
         private boolean instantaneous;
@@ -294,15 +311,9 @@ public final class FaultVariant {
             return this;
         }
 
-        /** Declares that the variant stops nodes and starts them again, which not every cluster can do. */
-        public Builder kills() {
-            processNeed = SharedProcesses::killUnsupportedReason;
-            return this;
-        }
-
-        /** Declares that the variant pauses nodes, which not every cluster can do. */
-        public Builder pauses() {
-            processNeed = SharedProcesses::pauseUnsupportedReason;
+        /** Declares what the fault does to its targets, so that checkers, coverage and diagnoses understand it. */
+        public Builder causes(Effect... all) {
+            effects = List.of(all);
             return this;
         }
 

@@ -1,12 +1,12 @@
 package io.schism.checkers.spi.history;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -21,6 +21,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
  * @param id the fault's number within its run
  * @param family the kind of fault: {@code partition}, {@code kill}, {@code pause}, {@code clock}, …
  * @param variant the variant, such as {@code halves}; empty if the family has only one, or if it is not recorded
+ * @param effects what it does to its targets; empty if it declares nothing
  * @param name the fault and its targets: {@code partition n1,n2 | n3,n4,n5}
  * @param reach the nodes and links that it affects
  * @param timing when it was planned, injected and healed
@@ -32,6 +33,7 @@ public record FaultPeriod(
         long id,
         String family,
         String variant,
+        List<Effect> effects,
         String name,
         @JsonUnwrapped Reach reach,
         @JsonUnwrapped Timing timing,
@@ -40,38 +42,11 @@ public record FaultPeriod(
     /** The family of a {@linkplain #stallsHarness harness stall}. */
     public static final String STALL = "stall";
 
-    /** The built-in families that checkers and reports treat specially. Plug-ins may add others. */
-    public enum Family {
-        CLOCK,
-        CORRUPT_FILE,
-        CPU_THROTTLE,
-        DISK,
-        FREEZE,
-        KILL,
-        LAG,
-        MAINTENANCE,
-        MEMBERSHIP,
-        MEMORY,
-        MESSAGE,
-        PACKET,
-        PARTITION,
-        PAUSE,
-        POWER,
-        RESET,
-        RESTART,
-        RESTORE,
-        RETUNE,
-        TERMINATE,
-        UPGRADE,
-        WIPE;
+    /** The family of replication lag, which runs have in the background, and which excuses nothing. */
+    public static final String LAG = "lag";
 
-        private final String id = name().toLowerCase(Locale.ROOT).replace('_', '-');
-
-        /** Returns the family's name on the command line and in stored files. */
-        public String id() {
-            return id;
-        }
-    }
+    /** The family that changes the version of the nodes. */
+    public static final String UPGRADE = "upgrade";
 
     /**
      * What a fault affects.
@@ -174,14 +149,9 @@ public record FaultPeriod(
         return timing.begun != null && timing.begun <= end && (timing.healed == null || timing.healed >= start);
     }
 
-    /** Returns whether the fault belongs to one of these families. */
-    public boolean is(Family... families) {
-        for (Family other : families) {
-            if (other.id.equals(family)) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns whether the fault has at least one of these effects. */
+    public boolean has(Effect... any) {
+        return !Collections.disjoint(effects, List.of(any));
     }
 
     /** Returns whether the fault blocks the traffic from one node to another. */
@@ -194,49 +164,9 @@ public record FaultPeriod(
         return reach.cut.stream().anyMatch(link -> link.contains(node));
     }
 
-    /** Returns whether the fault suspends its nodes, so that they resume with their state intact. */
-    public boolean pauses() {
-        return is(Family.PAUSE, Family.FREEZE);
-    }
-
     /** Returns whether the fault targets a node or takes it out of service. */
     public boolean affects(String node) {
         return reach.targets.contains(node) || reach.down.contains(node);
-    }
-
-    /** Returns whether the clocks of the targets jump or run at the wrong speed. */
-    public boolean skewsClocks() {
-        return is(Family.CLOCK);
-    }
-
-    /** Returns whether data files of the targets are damaged. */
-    public boolean corruptsFiles() {
-        return is(Family.CORRUPT_FILE);
-    }
-
-    /** Returns whether the targets lose the writes that they have not synced. */
-    public boolean cutsPower() {
-        return is(Family.POWER);
-    }
-
-    /** Returns whether the targets are added to the cluster, removed from it, or replaced. */
-    public boolean changesMembership() {
-        return is(Family.MEMBERSHIP) || is(Family.WIPE);
-    }
-
-    /** Returns whether this fault is a compaction of the store. */
-    public boolean compacts() {
-        return is(Family.MAINTENANCE) && variant.equals("compact");
-    }
-
-    /** Returns whether the whole cluster goes back to a snapshot, which resets terms and revisions. */
-    public boolean restoresSnapshot() {
-        return is(Family.RESTORE);
-    }
-
-    /** Returns whether the targets may come back without the state that they had persisted. */
-    public boolean erasesState() {
-        return changesMembership() || corruptsFiles() || restoresSnapshot();
     }
 
     /**
@@ -260,6 +190,7 @@ public record FaultPeriod(
                 id,
                 family,
                 variant,
+                effects,
                 name,
                 reach,
                 new Timing(timing.planned, timing.begun, wasHealed ? to : null, timing.injectionMillis, to),

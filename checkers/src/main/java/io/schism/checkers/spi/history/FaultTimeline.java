@@ -4,6 +4,7 @@ import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.format.StoredEffects;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Retains one {@link FaultPeriod} per fault; a query visits only the faults near its interval. Not thread-safe.
  *
  * <p>A fault is recorded as nemesis operations whose {@code f} is its family and whose value is
- * {@code {id, phase, name, variant, targets, since, down, cut}}. Other nemesis operations are ignored. {@code since} is
- * the start of the injection, and defaults to the time of the operation. An injection can take seconds and is recorded
- * when it is done, so an incremental check must wait before it concludes that no fault was active at some time.
+ * {@code {id, phase, name, variant, effects, targets, since, down, cut}}. Other nemesis operations are ignored.
+ * {@code since} is the start of the injection, and defaults to the time of the operation. An injection can take seconds
+ * and is recorded when it is done, so an incremental check must wait before it concludes that no fault was active at
+ * some time.
  */
 public final class FaultTimeline {
     private final Map<Long, FaultPeriod> active = new LinkedHashMap<>();
@@ -89,11 +91,13 @@ public final class FaultTimeline {
             return Optional.empty();
         }
         List<String> targets = names(value.get("targets"));
+        String variant = value.get("variant") instanceof String text ? text : "";
         long from = since(operation);
         return Optional.of(new FaultPeriod(
                 id.longValue(),
                 operation.f(),
-                value.get("variant") instanceof String variant ? variant : "",
+                variant,
+                StoredEffects.read(names(value.get("effects")), operation.f(), variant),
                 value.get("name") instanceof String name ? name : operation.f(),
                 new FaultPeriod.Reach(
                         targets,
@@ -136,7 +140,8 @@ public final class FaultTimeline {
             return healed;
         }
         // Lag is shorter than the election timeout, and a system must keep all its guarantees under it.
-        Optional<FaultPeriod> begun = begunBy(operation).filter(fault -> !fault.is(FaultPeriod.Family.LAG));
+        Optional<FaultPeriod> begun =
+                begunBy(operation).filter(fault -> !fault.family().equals(FaultPeriod.LAG));
         begun.ifPresent(fault -> active.put(fault.id(), fault));
         return begun;
     }

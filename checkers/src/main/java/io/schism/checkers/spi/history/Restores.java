@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.history;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import java.util.List;
 
@@ -20,8 +21,9 @@ public record Restores(List<FaultPeriod> periods) {
 
     /** Returns the restores among faults that have begun. */
     public static Restores among(List<FaultPeriod> faults) {
-        return new Restores(
-                faults.stream().filter(FaultPeriod::restoresSnapshot).toList());
+        return new Restores(faults.stream()
+                .filter(fault -> fault.has(Effect.RESTORES_SNAPSHOT))
+                .toList());
     }
 
     /**

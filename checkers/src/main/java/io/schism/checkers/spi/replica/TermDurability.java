@@ -4,6 +4,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.spi.check.ViolationCollector;
@@ -54,7 +55,7 @@ record TermDurability(ReplicaObservations responses, FaultTimeline faults) {
             Status current = responses.get(i);
             if (highestPersisted != null || !votes.isEmpty()) {
                 Optional<Exemption> erased = faultsBetween(responses.get(i - 1), current)
-                        .filter(FaultPeriod::erasesState)
+                        .filter(fault -> fault.effects().stream().anyMatch(Effect::erasesState))
                         .findFirst()
                         .map(fault -> fault.exemption(STATE_ERASED, Duration.ZERO));
                 if (!durability.checkUnless(erased)) {

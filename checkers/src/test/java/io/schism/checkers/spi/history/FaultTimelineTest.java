@@ -1,7 +1,10 @@
 package io.schism.checkers.spi.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.UsageException;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
@@ -29,6 +32,21 @@ class FaultTimelineTest {
         assertThat(timeline.exemption(RULE, fault -> true, 0, 9, recovery)).isEmpty();
         assertThat(timeline.exemption(RULE, fault -> true, 25, 30, recovery)).contains(RULE.on(List.of("n2"), 10, 25));
         assertThat(timeline.exemption(RULE, fault -> true, 26, 30, recovery)).isEmpty();
+    }
+
+    @Test
+    void takesTheEffectsFromTheNameOnlyIfNoneAreRecorded() {
+        assertThat(effectsOfFullDisk(List.of())).containsExactly(Effect.FAILS_IO);
+        assertThat(effectsOfFullDisk(List.of("suspends"))).containsExactly(Effect.SUSPENDS);
+        assertThatThrownBy(() -> effectsOfFullDisk(List.of("melts")))
+                .isInstanceOf(UsageException.class)
+                .hasMessageStartingWith("effect (melts) of a fault is not known");
+    }
+
+    private static List<Effect> effectsOfFullDisk(List<String> recorded) {
+        return FaultTimeline.begunBy(disk(1, Map.of("id", 1, "phase", "begun", "variant", "full", "effects", recorded)))
+                .orElseThrow()
+                .effects();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.baseline.BaselineFile;
@@ -66,6 +67,7 @@ class EarlierBaselineTest extends RecognitionFixture {
                 1,
                 "power",
                 "one",
+                StoredEffects.byName("power", "one"),
                 "power",
                 new FaultPeriod.Reach(List.of("n3"), List.of("n3"), List.of()),
                 new FaultPeriod.Timing(null, nanos(17), nanos(22), null, 0),

@@ -6,6 +6,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.store.Column;
 import io.schism.checkers.store.Entry;
@@ -159,6 +160,7 @@ class LongRunBugsTest {
                 1,
                 family,
                 variant,
+                StoredEffects.byName(family, variant),
                 "",
                 new FaultPeriod.Reach(List.of("n2"), List.of(), List.of()),
                 new FaultPeriod.Timing(null, SECOND, 10 * SECOND, null, 0),
@@ -171,6 +173,7 @@ class LongRunBugsTest {
                 2,
                 family,
                 variant,
+                StoredEffects.byName(family, variant),
                 "",
                 new FaultPeriod.Reach(List.of(), List.of(), List.of()),
                 new FaultPeriod.Timing(plannedSecond * SECOND, null, null, null, rolledBackSecond * SECOND),

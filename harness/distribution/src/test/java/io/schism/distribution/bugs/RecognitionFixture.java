@@ -14,6 +14,7 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.core.internal.recognition.ApplicableBugs;
@@ -250,6 +251,7 @@ abstract class RecognitionFixture {
                 1,
                 family,
                 variant,
+                StoredEffects.byName(family, variant),
                 family,
                 new FaultPeriod.Reach(
                         targets,

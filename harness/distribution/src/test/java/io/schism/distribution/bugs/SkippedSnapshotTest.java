@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.spi.replica.ReplicaStates.Reported;
@@ -117,6 +118,7 @@ class SkippedSnapshotTest extends RecognitionFixture {
                 1,
                 "power",
                 "one",
+                StoredEffects.byName("power", "one"),
                 "",
                 new FaultPeriod.Reach(node, node, List.of()),
                 new FaultPeriod.Timing(null, nanos(30), nanos(31), null, 0),

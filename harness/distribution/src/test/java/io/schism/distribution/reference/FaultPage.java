@@ -174,7 +174,15 @@ final class FaultPage {
                         "- %s%s: %s\n".formatted(code(suffix(variant)), minimumIntensity(variant), variant.summary()));
             }
         }
+        String effects = family.variants().stream()
+                .flatMap(variant -> variant.effects().stream())
+                .distinct()
+                .map(effect -> code(effect.id()))
+                .collect(Collectors.joining(", "));
         evidence(page, family);
+        if (!effects.isEmpty()) {
+            page.insert(page.length() - 1, " Effects: " + effects + ".");
+        }
         parameters(page, family);
         String needs = family.variants().stream()
                 .flatMap(variant -> variant.needs().stream())

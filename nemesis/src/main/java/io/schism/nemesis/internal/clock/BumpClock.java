@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.clock;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -36,6 +37,7 @@ record BumpClock(String name, List<Node> nodes, Function<Node, Duration> offsets
 
     static FaultVariant variant() {
         return FaultVariant.of("Sets the wall clock forward or back.")
+                .causes(Effect.SKEWS_CLOCK)
                 .verifiedBy(ClockFaults.EVIDENCE)
                 .needs(Control.CLOCKS, ClockControl::unsupportedReason)
                 .parameters(ClockFaults.OFFSET)
@@ -54,6 +56,7 @@ record BumpClock(String name, List<Node> nodes, Function<Node, Duration> offsets
     /** Gives the wall clock of every node a different random offset. */
     static FaultVariant scrambleVariant() {
         return FaultVariant.of("Sets every wall clock to a different time.")
+                .causes(Effect.SKEWS_CLOCK)
                 .verifiedBy(ClockFaults.EVIDENCE)
                 .minIntensity(Intensity.MEDIUM)
                 .needs(Control.CLOCKS, ClockControl::unsupportedReason)

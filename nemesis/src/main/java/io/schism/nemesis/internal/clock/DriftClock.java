@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.clock;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -36,6 +37,7 @@ record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls co
 
     static FaultVariant ofWallClock() {
         return FaultVariant.of("Makes the wall clock run too fast or too slow.")
+                .causes(Effect.SKEWS_CLOCK)
                 .verifiedBy(ClockFaults.EVIDENCE)
                 .minIntensity(Intensity.MEDIUM)
                 .needs(Control.CLOCKS, ClockControl::unsupportedReason)
@@ -46,6 +48,7 @@ record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls co
 
     static FaultVariant ofMonotonicClock() {
         return FaultVariant.of("Makes the monotonic clock run too fast or too slow.")
+                .causes(Effect.SKEWS_CLOCK)
                 .verifiedBy(ClockFaults.EVIDENCE)
                 .minIntensity(Intensity.MEDIUM)
                 .needs(Control.CLOCKS, clocks -> clocks.unsupportedReason().or(clocks::monotonicUnsupportedReason))

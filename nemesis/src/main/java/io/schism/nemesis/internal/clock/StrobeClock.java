@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.clock;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -40,6 +41,7 @@ record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls 
 
     static FaultVariant variant() {
         return FaultVariant.of("Makes the wall clock jump back and forth.")
+                .causes(Effect.SKEWS_CLOCK)
                 .verifiedBy(ClockFaults.EVIDENCE)
                 .minIntensity(Intensity.MEDIUM)
                 .needs(Control.CLOCKS, ClockControl::unsupportedReason)

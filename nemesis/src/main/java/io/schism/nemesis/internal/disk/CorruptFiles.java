@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.disk;
 
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -73,6 +74,7 @@ record CorruptFiles(Node node, Damage damage, long seed, Controls controls) impl
     private static FaultVariant variant(String summary, Part part, Kind kind, Parameter<?>... parameters) {
         Damage defaults = new Damage(part, kind, PlannedFault.DEFAULTS.get(BITS));
         return FaultVariant.of(summary)
+                .causes(Effect.CORRUPTS_FILES, Effect.KILLS)
                 .verifiedBy(
                         "the number of bytes changed, and whether the node recovers, refuses to start or serves the data it has")
                 .minIntensity(Intensity.MEDIUM)

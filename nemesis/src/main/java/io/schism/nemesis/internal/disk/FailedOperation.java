@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.disk;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Hazard;
@@ -53,6 +54,7 @@ record FailedOperation(Kind kind, Phase phase, String path, List<Node> nodes, Co
 
     static FaultVariant variant() {
         return FaultVariant.of("Fails one file operation with an I/O error.")
+                .causes(Effect.FAILS_IO)
                 .verifiedBy("the operation that failed")
                 .minIntensity(Intensity.HIGH)
                 .onlyOnDemand("--faults crash-point injects it at every file operation")

@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.disk;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Hazard;
@@ -115,10 +116,12 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
             Optional<Action> requiredAction,
             Parameter<?>... parameters) {
         DiskImpairment defaults = impairment.apply(PlannedFault.DEFAULTS);
+        boolean fails = stops && !(defaults instanceof DiskImpairment.Hung);
         FaultVariant.Builder builder = FaultVariant.of(summary);
         requiredAction.ifPresent(
                 action -> builder.needs(Control.ADMINISTRATION, admin -> admin.unsupportedReason(action)));
-        return builder.verifiedBy("the number of disk operations that failed or were delayed")
+        return builder.causes(fails ? Effect.FAILS_IO : Effect.STALLS_DISK)
+                .verifiedBy("the number of disk operations that failed or were delayed")
                 .minIntensity(intensity)
                 .needs(Control.DISKS, disks -> disks.unsupportedReason(defaults))
                 .parameters(parameters)

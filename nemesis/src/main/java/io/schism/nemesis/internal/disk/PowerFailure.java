@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.disk;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -100,6 +101,7 @@ record PowerFailure(
                 "power",
                 "Simulates a power failure: the target is killed, and writes, renames and removals that were not synced are lost.",
                 FaultVariant.of("Cuts the power of %s; unsynced writes are lost.")
+                        .causes(Effect.LOSES_UNSYNCED, Effect.KILLS)
                         .verifiedBy("the number of unsynced bytes discarded on each node, which may be 0")
                         .needs(Control.DISKS, DiskControl::lossUnsupportedReason)
                         .parameters(STALL, UNDO, TEAR)

@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.network;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -46,6 +47,7 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
 
     private static FaultVariant variant(Shape shape) {
         return FaultVariant.of(shape.describe("repeatedly "))
+                .causes(Effect.DISTURBS_LINKS)
                 .verifiedBy("the amount of traffic blocked")
                 .minIntensity(shape.intensity())
                 .minNodes(shape.minNodes())

@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.network;
 
 import io.schism.base.spi.input.Durations;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -46,6 +47,7 @@ record Lag(List<Node> nodes, Set<Link> links, Duration step, int steps, NetworkC
                 "lag",
                 "Delays replication too little to start an election. Excuses nothing.",
                 FaultVariant.of("Delays the inbound peer traffic of %s.")
+                        .causes(Effect.DISTURBS_LINKS)
                         .verifiedBy("the number of bytes or packets delayed")
                         .minNodes(2)
                         .onlyOnDemand("`packet:delay` includes it")

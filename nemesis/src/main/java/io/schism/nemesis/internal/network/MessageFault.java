@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.network;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -92,6 +93,7 @@ record MessageFault(
         List<Parameter<?>> parameters = new ArrayList<>(List.of(own));
         parameters.addAll(List.of(MessageTypes.TYPE, PROBABILITY, LinkScope.PEER_LINKS));
         return FaultVariant.of(summary)
+                .causes(Effect.INTERCEPTS_MESSAGES)
                 .verifiedBy("the number of messages affected, by type")
                 .minIntensity(Intensity.MEDIUM)
                 .minNodes(2)

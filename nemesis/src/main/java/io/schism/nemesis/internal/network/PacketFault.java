@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.network;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -106,6 +107,7 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
         List<Parameter<?>> all = new ArrayList<>(List.of(parameters));
         all.add(LinkScope.LINKS);
         return FaultVariant.of(summary)
+                .causes(Effect.IMPAIRS_PACKETS)
                 .verifiedBy(
                         "the number of bytes or packets affected, and the success and latency of probes where supported")
                 .minIntensity(intensity)

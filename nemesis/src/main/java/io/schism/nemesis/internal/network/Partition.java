@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.network;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultSkippedException;
@@ -42,6 +43,7 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
 
     private static FaultVariant variant(Shape shape) {
         return FaultVariant.of(shape.describe(""))
+                .causes(Effect.CUTS_LINKS)
                 .verifiedBy("the amount of traffic blocked; where probes are supported, all must fail")
                 .minIntensity(shape.intensity())
                 .minNodes(shape.minNodes())

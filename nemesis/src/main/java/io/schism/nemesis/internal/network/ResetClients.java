@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.network;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -27,6 +28,7 @@ import java.util.List;
 record ResetClients(List<Node> nodes, Controls controls) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Resets the connections between the clients and the target, even if it is paused.")
+                .causes(Effect.DISTURBS_LINKS)
                 .verifiedBy("the number of connections reset")
                 .instantaneous()
                 .needs(Control.LINKS, links -> links.unsupportedReason(new Reset()))

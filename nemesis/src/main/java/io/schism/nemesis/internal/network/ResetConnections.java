@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.network;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -26,6 +27,7 @@ import java.util.Set;
 record ResetConnections(List<Node> nodes, Set<Link> links, NetworkControl network) implements Fault {
     static FaultFamily family() {
         List<FaultVariant> variants = new ArrayList<>(FaultVariant.of("Resets the connections of %s.")
+                .causes(Effect.DISTURBS_LINKS)
                 .verifiedBy("the number of connections reset")
                 .instantaneous()
                 .minNodes(2)

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -30,6 +31,7 @@ import java.util.Optional;
 record AddLearner(Controls controls) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Adds a learner (a non-voting member), restarts it, promotes it and later removes it.")
+                .causes(Effect.CHANGES_MEMBERS)
                 .verifiedBy(OperatorFaults.MEMBERS)
                 .minIntensity(Intensity.MEDIUM)
                 .needs(Control.MEMBERSHIP, AddLearner::unsupportedReason)

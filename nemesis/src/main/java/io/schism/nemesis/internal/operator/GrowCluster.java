@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -29,6 +30,7 @@ record GrowCluster(Controls controls) implements Fault {
 
     static FaultVariant variant() {
         return FaultVariant.of("Adds a member and later removes it.")
+                .causes(Effect.CHANGES_MEMBERS)
                 .verifiedBy(OperatorFaults.MEMBERS)
                 .needs(Control.MEMBERSHIP, MembershipControl::growUnsupportedReason)
                 .named("grow", (planned, nodes, controls, random) -> new GrowCluster(controls));

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -71,7 +72,8 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
         } else if (action == Action.RECONFIGURE) {
             builder.onlyOnDemand("it tests little unless it overlaps another membership change");
         }
-        return builder.verifiedBy(evidence)
+        return builder.causes(action == Action.COMPACT ? Effect.COMPACTS : Effect.MAINTAINS)
+                .verifiedBy(evidence)
                 .instantaneous()
                 .needs(Control.ADMINISTRATION, admin -> admin.unsupportedReason(action))
                 .targets(Target.values())

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -29,6 +30,7 @@ import java.util.List;
 record MixedVersions(List<Node> nodes, String change, Controls controls, UpgradeControl upgrades) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Runs a minority on the other version for a while.")
+                .causes(Effect.ROLLS_OUT)
                 .verifiedBy(OperatorFaults.VERSIONS)
                 .minIntensity(Intensity.MEDIUM)
                 .minNodes(3)

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -33,6 +34,7 @@ import java.util.Optional;
 record ReplaceMember(Node node, Controls controls, MemberReplacement membership) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Replaces a member with a new node in one step, and later reverts the change.")
+                .causes(Effect.CHANGES_MEMBERS)
                 .verifiedBy(OperatorFaults.MEMBERS)
                 .minIntensity(Intensity.HIGH)
                 .minNodes(3)

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -78,6 +79,7 @@ record RestoreSnapshot(Duration age, long revisionBump, Controls controls, Snaps
             long revisionBump,
             Function<SnapshotControl, Optional<String>> unsupportedReason) {
         return FaultVariant.of(summary)
+                .causes(Effect.RESTORES_SNAPSHOT, Effect.RESTARTS)
                 .verifiedBy("the revision before and after")
                 .instantaneous()
                 .onlyOnDemand("acknowledged writes are lost, so the run must end invalid; --workload set shows it best")

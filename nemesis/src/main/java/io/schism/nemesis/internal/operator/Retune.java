@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -56,6 +57,7 @@ record Retune(List<Node> targets, Map<String, String> changes, boolean completes
 
     private static FaultVariant variant(String name, String summary, boolean completes) {
         return FaultVariant.of(summary)
+                .causes(Effect.ROLLS_OUT)
                 .verifiedBy("the process IDs before and after")
                 .onlyOnDemand("it can expose known bugs; targeted runs of over a minute include it")
                 .minNodes(2)

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -41,6 +42,7 @@ record RollingUpgrade(List<Node> order, Duration gap, String change, Controls co
     static FaultVariant variant() {
         return FaultVariant.of(
                         "Upgrades one node at a time. The next injection downgrades them, if the system supports it.")
+                .causes(Effect.ROLLS_OUT)
                 .verifiedBy(OperatorFaults.VERSIONS)
                 .minIntensity(Intensity.HIGH)
                 .needs(Control.VERSIONS, UpgradeControl::unsupportedReason)

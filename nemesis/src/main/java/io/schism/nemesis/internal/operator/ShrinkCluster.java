@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -30,6 +31,7 @@ import java.util.Optional;
 record ShrinkCluster(Node node, Controls controls, MembershipControl membership) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Removes a member and later adds it back with no data.")
+                .causes(Effect.CHANGES_MEMBERS)
                 .verifiedBy(OperatorFaults.MEMBERS)
                 .minIntensity(Intensity.MEDIUM)
                 .minNodes(3)

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -39,6 +40,7 @@ record TransferLeadership(Node to, AdminControl admin, ClusterView cluster) impl
                 "leadership",
                 "Transfers leadership to another node.",
                 List.of(FaultVariant.of("Asks the leader to transfer leadership to another node.")
+                        .causes(Effect.MOVES_LEADER)
                         .verifiedBy("the leader before and after")
                         .instantaneous()
                         .minNodes(2)

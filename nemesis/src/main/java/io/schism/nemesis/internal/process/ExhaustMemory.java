@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.process;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -47,6 +48,7 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
                 "memory",
                 "Lowers the target's memory limit until it is OOM-killed, then restarts it.",
                 FaultVariant.of("Triggers an OOM kill of %s.")
+                        .causes(Effect.KILLS, Effect.STARVES)
                         .verifiedBy("the kernel's OOM kill count")
                         .needs(Control.MEMORY, MemoryControl::unsupportedReason)
                         .forEachTarget((planned, nodes, controls, random) ->

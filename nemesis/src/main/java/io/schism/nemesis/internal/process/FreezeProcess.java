@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.process;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -32,6 +33,7 @@ record FreezeProcess(List<Node> nodes, SharedProcesses processes) implements Fau
                 "freeze",
                 "Freezes the target with the cgroup freezer, like a stalled virtual machine.",
                 FaultVariant.of("Freezes %s with the cgroup freezer.")
+                        .causes(Effect.SUSPENDS)
                         .verifiedBy("the freezer state, read from the kernel")
                         .needs(Control.FREEZER, FreezeControl::unsupportedReason)
                         .forEachTarget(

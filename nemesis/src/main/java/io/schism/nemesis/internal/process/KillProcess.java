@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.process;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -45,8 +46,8 @@ record KillProcess(boolean graceful, List<Node> nodes, SharedProcesses processes
 
     private static List<FaultVariant> variants(boolean graceful, String summary) {
         return FaultVariant.of(summary)
+                .causes(Effect.KILLS)
                 .verifiedBy("the exit of the old process")
-                .kills()
                 .forEachTarget(
                         (planned, nodes, controls, random) -> new KillProcess(graceful, nodes, controls.processes()));
     }

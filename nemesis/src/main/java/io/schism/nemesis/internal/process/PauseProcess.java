@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.process;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -31,8 +32,8 @@ record PauseProcess(List<Node> nodes, SharedProcesses processes) implements Faul
                 "pause",
                 "Pauses the target with SIGSTOP. It keeps its connections and memory, and a leader still considers itself leader.",
                 FaultVariant.of("Pauses %s with SIGSTOP.")
+                        .causes(Effect.SUSPENDS)
                         .verifiedBy("the state of the process, read from the operating system")
-                        .pauses()
                         .forEachTarget(
                                 (planned, nodes, controls, random) -> new PauseProcess(nodes, controls.processes())));
     }

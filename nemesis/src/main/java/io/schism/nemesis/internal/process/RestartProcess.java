@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.process;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -30,8 +31,8 @@ import java.util.Optional;
 record RestartProcess(List<Node> nodes, SharedProcesses processes) implements Fault {
     static FaultFamily family() {
         List<FaultVariant> variants = new ArrayList<>(FaultVariant.of("Restarts %s right after a SIGKILL.")
+                .causes(Effect.RESTARTS)
                 .verifiedBy("the process IDs before and after")
-                .kills()
                 .instantaneous()
                 .forEachTarget((planned, nodes, controls, random) -> new RestartProcess(nodes, controls.processes())));
         variants.add(RollingRestart.variant());

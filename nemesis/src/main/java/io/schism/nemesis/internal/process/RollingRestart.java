@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.process;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -37,8 +38,8 @@ record RollingRestart(List<Node> order, Duration gap, Controls controls) impleme
 
     static FaultVariant variant() {
         return FaultVariant.of("Restarts one node at a time, waiting for each to become healthy.")
+                .causes(Effect.RESTARTS)
                 .verifiedBy("the process IDs before and after")
-                .kills()
                 .minIntensity(Intensity.MEDIUM)
                 .parameters(GAP)
                 .named("rolling", (planned, nodes, controls, random) -> {

@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.process;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -36,6 +37,7 @@ record ThrottleCpu(List<Node> nodes, double cores, CpuControl cpu, SharedProcess
                 "cpu-throttle",
                 "Throttles the target to a fraction of a CPU core, which slows it down without causing errors.",
                 FaultVariant.of("Throttles %s to a fraction of a CPU core.")
+                        .causes(Effect.STARVES)
                         .verifiedBy("the number of times the kernel throttled the node")
                         .needs(Control.CPU, CpuControl::unsupportedReason)
                         .parameters(CORES)

@@ -1,6 +1,7 @@
 package io.schism.nemesis.internal.process;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -41,6 +42,7 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
                 "wipe",
                 "Simulates replacing a machine and its disk: the node is killed, removed, wiped and added back with no data.",
                 FaultVariant.of("Replaces %s with an empty member.")
+                        .causes(Effect.WIPES)
                         .verifiedBy("the number of bytes deleted")
                         .minIntensity(Intensity.MEDIUM)
                         .minNodes(3)

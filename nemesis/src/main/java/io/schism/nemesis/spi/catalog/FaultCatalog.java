@@ -1,6 +1,7 @@
 package io.schism.nemesis.spi.catalog;
 
 import io.schism.checkers.UsageException;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.catalog.FaultProvider;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;
@@ -128,6 +129,17 @@ public final class FaultCatalog {
                 .orElseThrow(() -> new UsageException("variant (" + name + ") of fault " + fault
                         + " is not known; its variants are "
                         + family.variants().stream().map(FaultVariant::name).collect(Collectors.joining(", "))));
+    }
+
+    /** Returns the effects of a variant, or of the whole family if the variant is empty; none if it is unknown. */
+    public List<Effect> effects(String fault, String name) {
+        return families.stream()
+                .filter(family -> family.name().equals(fault))
+                .flatMap(family -> family.variants().stream())
+                .filter(variant -> name.isEmpty() || variant.name().equals(name))
+                .flatMap(variant -> variant.effects().stream())
+                .distinct()
+                .toList();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.lifecycle;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Link;
@@ -17,15 +18,22 @@ import org.jspecify.annotations.Nullable;
  * An event in the life cycle of a planned fault, stored as one line of {@code faults.jsonl}. Immutable.
  *
  * @param planned the plan entry
+ * @param effects what the fault declares that it does
  * @param time nanoseconds since the start of the run: when the effect began for {@link Begun}, when it ended for
  *     {@link Healed}, and when the injection started for {@link Problem.Kind#PARTIALLY_INJECTED}
  * @param name the fault's display name, or its label if no targets have been chosen yet
  * @param targets the targeted nodes
  * @param what the event's type and details
  */
-public record FaultEvent(PlannedFault planned, long time, String name, List<Node> targets, Details what) {
+public record FaultEvent(
+        PlannedFault planned, List<Effect> effects, long time, String name, List<Node> targets, Details what) {
     public FaultEvent {
         targets = List.copyOf(targets);
+    }
+
+    /** Creates an event of a fault that declares no effect. */
+    public FaultEvent(PlannedFault planned, long time, String name, List<Node> targets, Details what) {
+        this(planned, List.of(), time, name, targets, what);
     }
 
     /** Returns the fault's number in its plan. */

@@ -2,6 +2,7 @@ package io.schism.nemesis.spi.run;
 
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Begun;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Details;
@@ -21,6 +22,7 @@ import java.util.function.LongSupplier;
 
 /** Timestamps fault events, delivers them to the listener one at a time, and builds the summary. Thread-safe. */
 final class FaultEvents {
+    private final FaultCatalog catalog;
     private final LongSupplier clock;
     private final Consumer<FaultEvent> listener;
     private final Map<Class<?>, Integer> counts = new HashMap<>();
@@ -30,7 +32,8 @@ final class FaultEvents {
     private final List<PlannedFault> exercised = new ArrayList<>();
     private int verified;
 
-    FaultEvents(LongSupplier clock, Consumer<FaultEvent> listener) {
+    FaultEvents(FaultCatalog catalog, LongSupplier clock, Consumer<FaultEvent> listener) {
+        this.catalog = catalog;
         this.clock = clock;
         this.listener = listener;
     }
@@ -42,13 +45,13 @@ final class FaultEvents {
 
     /** Records an event at the current time. */
     synchronized void event(PlannedFault fault, String name, List<Node> targets, Details details) {
-        emit(new FaultEvent(fault, now(), name, targets, details));
+        emit(fault, now(), name, targets, details);
     }
 
     /** Records that a fault became active at the given time. */
     synchronized void begun(PlannedFault fault, long time, String name, List<Node> targets, Begun begun) {
         latencies.computeIfAbsent(fault.fault(), family -> new ArrayList<>()).add(begun.latency());
-        emit(new FaultEvent(fault, time, name, targets, begun));
+        emit(fault, time, name, targets, begun);
     }
 
     synchronized void verified(PlannedFault fault) {
@@ -87,7 +90,7 @@ final class FaultEvents {
         Problem problem = new Problem(
                 fault.id(), Problem.Kind.PARTIALLY_INJECTED, name + " was only partially injected: " + reason);
         problems.add(0, problem);
-        emit(new FaultEvent(fault, since, name, targets, problem));
+        emit(fault, since, name, targets, problem);
     }
 
     /** Removes from the summary that a fault could not be healed. The event remains in the log. */
@@ -116,7 +119,9 @@ final class FaultEvents {
         return counts.getOrDefault(details, 0);
     }
 
-    private void emit(FaultEvent event) {
+    private void emit(PlannedFault fault, long time, String name, List<Node> targets, Details details) {
+        FaultEvent event =
+                new FaultEvent(fault, catalog.effects(fault.fault(), fault.variant()), time, name, targets, details);
         counts.merge(event.what().getClass(), 1, Integer::sum);
         try {
             listener.accept(event);

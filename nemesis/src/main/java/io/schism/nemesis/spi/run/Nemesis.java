@@ -86,7 +86,7 @@ public final class Nemesis implements AutoCloseable {
         this.catalog = catalog;
         this.controls = controls;
         this.options = options;
-        this.events = new FaultEvents(clock, listener);
+        this.events = new FaultEvents(catalog, clock, listener);
         this.starting = new StartingNodes(controls, options.injectTimeout());
         this.healer = new FaultHealer(controls, options, activeFaults, events, starting);
     }

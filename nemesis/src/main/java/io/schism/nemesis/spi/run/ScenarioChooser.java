@@ -2,6 +2,7 @@ package io.schism.nemesis.spi.run;
 
 import io.schism.base.spi.input.Durations;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
@@ -52,12 +53,9 @@ final class ScenarioChooser {
     /** The least cost of a turn: the time that clients take to return. */
     private static final Duration OVERHEAD = Duration.ofSeconds(1);
 
-    /** The expected time that a fault costs beyond its hold time, by family. Measurements replace it after one turn. */
-    private static final Map<String, Duration> RECOVERY = Map.of(
-            "kill", Duration.ofSeconds(3),
-            "power", Duration.ofSeconds(3),
-            "terminate", Duration.ofSeconds(3),
-            "membership", Duration.ofSeconds(10));
+    /** The expected time that a fault costs beyond its hold time. Measurements replace it after one turn. */
+    private static final Map<Effect, Duration> RECOVERY =
+            Map.of(Effect.KILLS, Duration.ofSeconds(3), Effect.CHANGES_MEMBERS, Duration.ofSeconds(10));
 
     /** The longest that a scenario may have taken, with its recovery, to be repeated after a near miss. */
     private static final Duration LONGEST_REPEATED = Duration.ofSeconds(5);
@@ -122,7 +120,9 @@ final class ScenarioChooser {
                         .fault();
                 features.add(fault.label());
                 fault.on().ifPresent(trigger -> features.add(trigger.event()));
-                Duration recovery = RECOVERY.getOrDefault(fault.fault(), Duration.ZERO);
+                Duration recovery = catalog.effects(fault.fault(), fault.variant()).stream()
+                        .map(effect -> RECOVERY.getOrDefault(effect, Duration.ZERO))
+                        .reduce(Duration.ZERO, Duration::plus);
                 span = Collections.max(List.of(span, latestEnd(fault).plus(recovery)));
             }
             cost = Collections.max(List.of(span, scenario.repeatFor())).plus(OVERHEAD);

@@ -2,6 +2,7 @@ package io.schism.results.spi.cluster;
 
 import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -78,7 +79,7 @@ final class Facts {
         List<Stream<Fact>> kinds = new ArrayList<>(List.of(
                 roles(node, change -> change.role() == Role.LEADER),
                 roles(node, change -> change.role() != null),
-                faults(fault -> fault.down().contains(node) && !fault.pauses()),
+                faults(fault -> fault.down().contains(node) && !fault.has(Effect.SUSPENDS)),
                 faults(fault -> fault.down().contains(node)),
                 faults(fault -> fault.targets().contains(node)),
                 faults(fault -> fault.targets().contains(node) && fault.cutsLinkOf(node)),

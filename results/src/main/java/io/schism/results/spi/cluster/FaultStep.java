@@ -1,7 +1,7 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
 import java.util.Collections;
@@ -14,10 +14,6 @@ import java.util.stream.Stream;
 
 /** Describes an injected fault as a step that a person can repeat, such as {@code isolate follower n2}. */
 public final class FaultStep {
-    /** The faults whose name only lists their targets, and which need no further parameter to be repeated. */
-    private static final Family[] VERBS = {
-        Family.KILL, Family.TERMINATE, Family.PAUSE, Family.FREEZE, Family.RESTART, Family.WIPE
-    };
 
     private final FaultPeriod fault;
     private final List<String> nodes;
@@ -42,10 +38,12 @@ public final class FaultStep {
 
     private String describe() {
         List<String> targets = fault.targets();
-        if (fault.is(VERBS) && fault.name().equals(fault.family() + " " + String.join(",", targets))) {
+        // These need no parameter to be repeated, if their name only lists their targets.
+        if (fault.has(Effect.KILLS, Effect.RESTARTS, Effect.SUSPENDS, Effect.WIPES)
+                && fault.name().equals(fault.family() + " " + String.join(",", targets))) {
             return fault.family() + " " + withRoles(targets);
         }
-        if (fault.is(Family.PARTITION) && !targets.isEmpty() && !fault.cut().isEmpty()) {
+        if (fault.has(Effect.CUTS_LINKS) && !targets.isEmpty() && !fault.cut().isEmpty()) {
             return partition();
         }
         boolean rolesKnown = targets.stream().anyMatch(node -> !role(node).isEmpty());

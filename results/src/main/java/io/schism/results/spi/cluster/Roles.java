@@ -1,7 +1,7 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.checkers.spi.history.Restores;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -50,19 +50,13 @@ public final class Roles {
         return roles;
     }
 
-    /** Returns whether the fault kills its nodes and starts them again during its injection. */
-    public static boolean restartsAtOnce(FaultPeriod fault) {
-        return fault.is(Family.RESTART, Family.RESTORE);
-    }
-
     /**
      * Returns whether a fault that takes a node down may have ended the Raft role that the node assumed at
      * {@code roleTaken}. A process survives a pause and a hung disk, but may crash on a full or read-only disk.
      */
     public static boolean mayEnd(FaultPeriod fault, long roleTaken) {
-        boolean survives =
-                fault.pauses() || (fault.is(Family.DISK) && fault.variant().equals("hung"));
-        return !survives && roleTaken < (restartsAtOnce(fault) ? fault.from() : fault.start());
+        boolean survives = fault.has(Effect.SUSPENDS, Effect.STALLS_DISK) && !fault.has(Effect.KILLS, Effect.RESTARTS);
+        return !survives && roleTaken < (fault.has(Effect.RESTARTS) ? fault.from() : fault.start());
     }
 
     private static List<Span> spans(List<RoleChange> changes, List<FaultPeriod> deaths, long end) {

@@ -4,9 +4,9 @@ import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.Texts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.results.internal.text.OperationText;
@@ -313,7 +313,9 @@ public final class RunDiagram {
 
     /** Describes a fault, and a clock fault by the node's measured skew. */
     private static String describe(FaultPeriod fault, String node) {
-        if (!fault.is(Family.CLOCK) || !(fault.effect().measures().get(node) instanceof Long nanos) || nanos == 0) {
+        if (!fault.has(Effect.SKEWS_CLOCK)
+                || !(fault.effect().measures().get(node) instanceof Long nanos)
+                || nanos == 0) {
             return fault.name();
         }
         return (fault.variant().equals("monotonic-drift") ? "monotonic clock " : "clock ")

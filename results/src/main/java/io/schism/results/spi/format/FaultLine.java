@@ -1,5 +1,6 @@
 package io.schism.results.spi.format;
 
+import io.schism.checkers.spi.format.StoredEffects;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +16,7 @@ public record FaultLine(
         long time,
         String fault,
         String variant,
+        @Omissible List<String> effects,
         @Omissible String name,
         @Omissible List<String> targets,
         @Omissible @Nullable Long at,
@@ -47,9 +49,10 @@ public record FaultLine(
     /**
      * Requires the keys on which a verdict rests.
      *
-     * @throws IllegalArgumentException if the event is unknown or lacks one
+     * @throws IllegalArgumentException if the event or an effect is unknown, or the event lacks one
      */
     public FaultLine {
+        var _ = StoredEffects.read(effects, fault, variant);
         if (!EVENTS.contains(event)
                 || (event.equals("evidence") && verified == null)
                 || (event.equals("problem") && kind.isEmpty())) {

@@ -21,8 +21,9 @@ public record StoredInfo(
         @Omissible @Nullable Boolean unpinnedClients,
         @Omissible String launcher,
         Map<String, @Nullable Object> resolved) {
+    /** Version 2 adds the effects of faults to the history and to {@code faults.jsonl}. This file is the same. */
     public static final StoredFormat<StoredInfo> FORMAT =
-            StoredFormat.of(StoredInfo.class).amended(StoredInfo::amend);
+            StoredFormat.of(StoredInfo.class).amended(StoredInfo::amend).then(info -> {});
 
     /** A run without a test file has the whole configuration, which is the patch of an empty test. */
     private static void amend(ObjectNode info) {

@@ -21,9 +21,9 @@ public final class ScopeText {
     public static String without(Scope scope) {
         List<CheckKind> kinds = scope.ruledOut();
         boolean noFaults = Arrays.stream(CheckKind.values())
-                .allMatch(kind -> kind.families().isEmpty() || kinds.contains(kind));
+                .allMatch(kind -> kind.typicalFault().isEmpty() || kinds.contains(kind));
         List<String> labels = kinds.stream()
-                .map(kind -> noFaults && !kind.families().isEmpty() ? "faults" : kind.label())
+                .map(kind -> noFaults && kind.typicalFault().isPresent() ? "faults" : kind.label())
                 .distinct()
                 .toList();
         return labels.isEmpty() ? "" : "without " + list(labels, labels.size());

@@ -1,10 +1,8 @@
 package io.schism.results.spi.spec;
 
-import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.history.Effect;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
@@ -39,12 +37,6 @@ public enum Need {
         RARE
     }
 
-    /** The variants of the disk fault that fail operations. The others delay them. */
-    private static final Set<String> DISK_ERRORS = Set.of("full", "read-only", "io-error");
-
-    /** The built-in families that disturb no node, and therefore have no {@link FaultPeriod.Family}. */
-    private static final Map<String, Need> OTHER_FAMILIES = Map.of("idle", IDLE_CLIENTS, "leadership", LEADER_CHANGE);
-
     private final String label;
     private final Frequency frequency;
 
@@ -53,24 +45,25 @@ public enum Need {
         this.frequency = frequency;
     }
 
-    /** Returns what a fault of a real-time run stands for, given the names of its family and its variant. */
-    public static Need of(String fault, String variant) {
-        return Stream.of(FaultPeriod.Family.values())
-                .filter(family -> family.id().equals(fault))
-                .findFirst()
-                .map(family -> switch (family) {
-                    case PARTITION, PACKET, MESSAGE, RESET, LAG -> MESSAGE_LOSS;
-                    case KILL, TERMINATE, RESTART -> RESTART;
-                    case PAUSE, FREEZE, CPU_THROTTLE, MEMORY -> PAUSE;
-                    case DISK -> DISK_ERRORS.contains(variant) ? IO_ERROR : SLOW_DISK;
-                    case CORRUPT_FILE, RESTORE, WIPE -> REPLACED_DATA;
-                    case RETUNE, UPGRADE -> ROLLOUT;
-                    case CLOCK -> CLOCK_SKEW;
-                    case MAINTENANCE -> MAINTENANCE;
-                    case MEMBERSHIP -> MEMBERSHIP_CHANGE;
-                    case POWER -> POWER_FAILURE;
+    /** Returns what a fault with these effects stands for. */
+    public static Need of(List<Effect> effects) {
+        return Effect.principal(effects)
+                .map(effect -> switch (effect) {
+                    case CUTS_LINKS, DISTURBS_LINKS, IMPAIRS_PACKETS, INTERCEPTS_MESSAGES -> MESSAGE_LOSS;
+                    case KILLS, RESTARTS -> RESTART;
+                    case SUSPENDS, STARVES -> PAUSE;
+                    case FAILS_IO -> IO_ERROR;
+                    case STALLS_DISK -> SLOW_DISK;
+                    case CORRUPTS_FILES, RESTORES_SNAPSHOT, WIPES -> REPLACED_DATA;
+                    case ROLLS_OUT -> ROLLOUT;
+                    case SKEWS_CLOCK -> CLOCK_SKEW;
+                    case MAINTAINS, COMPACTS -> MAINTENANCE;
+                    case CHANGES_MEMBERS -> MEMBERSHIP_CHANGE;
+                    case LOSES_UNSYNCED -> POWER_FAILURE;
+                    case IDLES_CLIENTS -> IDLE_CLIENTS;
+                    case MOVES_LEADER -> LEADER_CHANGE;
                 })
-                .orElseGet(() -> OTHER_FAMILIES.getOrDefault(fault, CUSTOM_FAULT));
+                .orElse(CUSTOM_FAULT);
     }
 
     /** Returns the name in files, such as {@code power-failure}. */

@@ -1,6 +1,7 @@
 package io.schism.results.spi.store;
 
 import io.schism.base.spi.json.Json;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
@@ -40,6 +41,7 @@ public final class FaultLines {
                 event.time(),
                 event.planned().fault(),
                 event.planned().variant(),
+                event.effects().stream().map(Effect::id).toList(),
                 event.name(),
                 names(event.targets()),
                 nanos(planned.map(Planned::at)),

@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.results.spi.ApplicationEvents;
@@ -59,6 +60,7 @@ final class FaultLog {
                 last.id(),
                 last.fault(),
                 last.variant(),
+                StoredEffects.read(last.effects(), last.fault(), last.variant()),
                 last.name(),
                 new FaultPeriod.Reach(
                         last.targets(),

@@ -3,6 +3,7 @@ package io.schism.results.spi.viewer;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -201,6 +202,7 @@ public record ViewerRecording(
     /** The part of a {@link FaultPeriod} that the diagram draws. {@code healed} is null while it is active. */
     public record Fault(
             String family,
+            List<Effect> effects,
             String name,
             List<String> targets,
             long begun,
@@ -211,6 +213,7 @@ public record ViewerRecording(
         static Fault of(FaultPeriod fault) {
             return new Fault(
                     fault.family(),
+                    fault.effects(),
                     fault.name(),
                     fault.targets(),
                     fault.start(),

@@ -189,7 +189,7 @@ function splitVoteIn(frame) {
     const mayVoteFor = (node, name) => {
       const vote = rivals.includes(node.name) ? node.name : node.raft?.term === term && node.raft.vote;
       // A node in a later term may have voted in this one, and a paused one will go on.
-      return vote ? vote === name : node.term > term || !node.down || ['pause', 'freeze'].includes(node.down);
+      return vote ? vote === name : node.term > term || !node.down || node.down === 'pause';
     };
     const mayWin = ({ name }) =>
       !standing.some(each => each.name === name && each.lost) &&

@@ -339,13 +339,14 @@ function frameAt(run, first, last, everything) {
     cuts = [...faults.flatMap(fault => fault.cut), ...(moment?.cut ?? [])],
     hasJoined = ({ name }) => !moment || run.moments.slice(0, stepAt(time) + 1).some(at => name in at.timers);
   const nodes = run.timeline.nodes.filter(hasJoined).map(({ name, roles }) => {
-    const down = outageAt(moment, name) || faults.find(fault => fault.down.includes(name))?.family,
+    const outage = faults.find(fault => fault.down.includes(name)),
+      down = outageAt(moment, name) || (outage?.effects.includes('suspends') ? 'pause' : outage?.family),
       raft = members?.[name],
       [, , , role, term] =
         roles.findLast(([, from, to]) => from <= time && (time < to || to >= run.timeline.end)) ?? [];
     return {
       name,
-      role: down && !['pause', 'freeze'].includes(down) ? null : (raft?.role ?? role),
+      role: down && down !== 'pause' ? null : (raft?.role ?? role),
       term: raft?.term ?? term ?? -1,
       down,
       raft,

@@ -38,7 +38,8 @@ function troubleOf(node, frame) {
   if (node.silent) {
     return t('silent');
   }
-  return frame.faults.some(fault => fault.family === 'clock' && fault.targets.includes(node.name)) ? t('skewed') : '';
+  const skews = fault => fault.effects.includes('skews-clock') && fault.targets.includes(node.name);
+  return frame.faults.some(skews) ? t('skewed') : '';
 }
 
 const describeLink = link =>

@@ -2,6 +2,7 @@ package io.schism.results.spi.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
@@ -41,6 +42,7 @@ class FaultStepTest {
                 1,
                 family,
                 "",
+                StoredEffects.byName(family, ""),
                 name,
                 new FaultPeriod.Reach(
                         List.of(targets.split(",")),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.run.RecordedCall;
@@ -35,6 +36,7 @@ class NodeRecoveryTest {
                 1,
                 "kill",
                 "",
+                StoredEffects.byName("kill", ""),
                 "kill",
                 new FaultPeriod.Reach(List.of(nodes), List.of(), List.of()),
                 new FaultPeriod.Timing(0L, 10L, 100L, null, 0),

@@ -12,6 +12,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.consistency.HeldGuarantee;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -74,6 +75,7 @@ class ConsoleSummaryTest {
                         id,
                         "kill",
                         "one",
+                        StoredEffects.byName("kill", "one"),
                         "crash " + id + ".",
                         new FaultPeriod.Reach(List.of(), List.of(), List.of()),
                         new FaultPeriod.Timing(0L, 0L, end + id, null, 0),

@@ -8,6 +8,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
@@ -97,6 +98,7 @@ class LongReportTest {
                     i + 1,
                     "partition",
                     "one",
+                    StoredEffects.byName("partition", "one"),
                     "partition " + node,
                     new FaultPeriod.Reach(
                             List.of(node),

@@ -2,6 +2,7 @@ package io.schism.results.spi.result;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.spi.run.RunInfo;
@@ -21,6 +22,7 @@ class ScopeHintTest {
                 1,
                 "partition",
                 "leader",
+                StoredEffects.byName("partition", "leader"),
                 "partition n1",
                 new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
                 new FaultPeriod.Timing(0L, 1L, 2L, 0.0, 2),

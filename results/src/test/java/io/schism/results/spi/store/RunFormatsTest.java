@@ -69,7 +69,9 @@ class RunFormatsTest {
                 .containsExactly(tuple("linearizable: nonlinearizable", "etcd-serializable-reads"));
         assertThat(run.readCards()).map(Failure.Card::id).containsExactly("etcd-serializable-reads");
         assertThat(run.readInfo().orElseThrow().settings()).containsEntry("read", "serializable");
-        assertThat(run.readFaults()).anyMatch(FaultPeriod::verified);
+        assertThat(run.readFaults())
+                .anyMatch(FaultPeriod::verified)
+                .noneMatch(fault -> fault.effects().isEmpty());
         assertThat(search.readCards()).map(Failure.Card::id).containsExactly("b20a46e9");
         assertThat(search.readFailures())
                 .map(Failure::comparison)
@@ -105,7 +107,7 @@ class RunFormatsTest {
 
         assertThat(objects(copy(stored)))
                 .isEqualTo(objects(stored).stream()
-                        .map(object -> versioned ? object.put("formatVersion", 1) : object)
+                        .map(object -> versioned ? object.put("formatVersion", versionOf(name)) : object)
                         .toList());
     }
 
@@ -135,18 +137,25 @@ class RunFormatsTest {
     @ParameterizedTest
     @MethodSource("files")
     void refusesANewerVersionByName(String name) throws IOException {
-        Path newer = Files.writeString(runs.resolve(STORED.resolve(name).getFileName()), "{\"formatVersion\":2}\n");
+        int version = versionOf(name);
+        Path newer = Files.writeString(
+                runs.resolve(STORED.resolve(name).getFileName()), "{\"formatVersion\":%d}\n".formatted(version + 1));
 
         assertThatThrownBy(() -> copy(newer))
                 .hasMessage(
-                        newer + " has format version 2, but this Schism reads only up to version 1; upgrade Schism");
+                        "%s has format version %d, but this Schism reads only up to version %d; upgrade Schism",
+                        newer, version + 1, version);
+    }
+
+    private static int versionOf(String name) {
+        return name.endsWith("run.json") ? 2 : 1;
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             test.yaml    | seed:                | 'format-version: 2\\nseed:' | test.yaml has format version 2, but this Schism reads only up to version 1; upgrade Schism
             test.yaml    | seed:                | 'later: 1\\nseed:'          | test.yaml has the key "later", which format version 1 does not have; restore the file, or upgrade Schism
-            run.json     | '"formatVersion" : 1' | '"formatVersion" : 2'      | run.json has format version 2, but this Schism reads only up to version 1; upgrade Schism
+            run.json     | '"formatVersion" : 1' | '"formatVersion" : 3'      | run.json has format version 3, but this Schism reads only up to version 2; upgrade Schism
             verdict.json | '"formatVersion" : 1' | '"formatVersion" : 2'      | verdict.json has format version 2, but this Schism reads only up to version 1; upgrade Schism
             """)
     void listsARunOfALaterReleaseAsUnknownAndNotAsDamaged(String name, String text, String later, String reason)

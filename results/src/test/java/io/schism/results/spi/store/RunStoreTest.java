@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.control.Link;
@@ -147,6 +148,7 @@ class RunStoreTest {
                                 1,
                                 "kill",
                                 "one",
+                                StoredEffects.byName("kill", "one"),
                                 "kill n4",
                                 new FaultPeriod.Reach(List.of("n4"), List.of("n4"), List.of()),
                                 new FaultPeriod.Timing(5L, 6L, 16L, 3.5, 0),
@@ -156,6 +158,7 @@ class RunStoreTest {
                                 2,
                                 "pause",
                                 "",
+                                StoredEffects.byName("pause", ""),
                                 "pause n1",
                                 new FaultPeriod.Reach(
                                         List.of("n1"),

@@ -8,6 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.checkers.spi.replica.Observation.AppliedRevision;
@@ -90,6 +91,7 @@ class StoredRunTest {
                                 3,
                                 "pause",
                                 "leader",
+                                StoredEffects.byName("pause", "leader"),
                                 "pause n1",
                                 new FaultPeriod.Reach(List.of("n1"), List.of("n1"), List.of()),
                                 new FaultPeriod.Timing(3_270_000_000L, 9_556_008_831L, 11_061_959_374L, 229.625595, 0),
@@ -99,6 +101,7 @@ class StoredRunTest {
                                 4,
                                 "partition",
                                 "leader-drop-inbound",
+                                StoredEffects.byName("partition", "leader-drop-inbound"),
                                 "partition n1,n2 ↛ n3",
                                 new FaultPeriod.Reach(
                                         List.of("n3"),
@@ -185,7 +188,7 @@ class StoredRunTest {
 
         assertThat(copy.infoFile())
                 .usingCharset(StandardCharsets.UTF_8)
-                .hasContent(Files.readString(run.infoFile()).replaceFirst("\n", "\n  \"formatVersion\" : 1,\n"));
+                .hasContent(Files.readString(run.infoFile()).replaceFirst("\n", "\n  \"formatVersion\" : 2,\n"));
         assertThat(copy.readVerdict()).isEqualTo(run.readVerdict());
         assertThat(copy.readNotes()).isEqualTo(run.readNotes());
         assertThat(copy.verdictFile())

@@ -3,6 +3,7 @@ package io.schism.api.spi.application;
 import io.schism.api.spi.application.ApplicationHistory.DisturbedAt;
 import io.schism.api.spi.application.ApplicationHistory.NodeReported;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.History;
@@ -127,12 +128,14 @@ final class ReplicaExemptions {
     }
 
     private Optional<Exemption> injectedError(String node, long from, long to) {
-        return faults.exemption(
-                INJECTED_ERROR, fault -> causesErrors(fault) && fault.targets().contains(node), from, to, DELAY);
+        return faults.exemption(INJECTED_ERROR, fault -> causesErrors(fault, node), from, to, DELAY);
     }
 
-    private static boolean causesErrors(FaultPeriod fault) {
-        return fault.is(FaultPeriod.Family.DISK, FaultPeriod.Family.CORRUPT_FILE, FaultPeriod.Family.MEMORY)
-                && !fault.variant().startsWith("slow");
+    /** A shortage causes errors only if it takes the node out of service, as a hung disk does. */
+    private static boolean causesErrors(FaultPeriod fault, String node) {
+        return (fault.has(Effect.FAILS_IO, Effect.CORRUPTS_FILES)
+                        && fault.targets().contains(node))
+                || (fault.has(Effect.STALLS_DISK, Effect.STARVES)
+                        && fault.down().contains(node));
     }
 }

@@ -310,6 +310,20 @@ class ApplicationCheckerTest {
     }
 
     @Test
+    void excusesFailureWhileDiskHangs() {
+        diskFault("begun", "hung", List.of("n2"));
+        n2.recorder.violated(new ContractViolation("stopped", "the write timed out"));
+        assertValid();
+    }
+
+    @Test
+    void excusesNoFailureWhileDiskIsMerelySlow() {
+        diskFault("begun", "throttled", List.of());
+        n2.recorder.violated(new ContractViolation("rule", "it is broken"));
+        assertOnly("application-contract-broken (rule)", "on n2");
+    }
+
+    @Test
     void excusesNoWrongStateWhileDiskFails() {
         diskFault("begun");
         new ScriptedNode("n2", 1, 0);
@@ -384,8 +398,13 @@ class ApplicationCheckerTest {
     }
 
     private void diskFault(String phase) {
+        diskFault(phase, "full", List.of("n2"));
+    }
+
+    private void diskFault(String phase, String variant, List<String> down) {
         now = 1;
-        Map<String, Object> fault = Map.of("id", 1L, "phase", phase, "variant", "full", "targets", List.of("n2"));
+        Map<String, Object> fault =
+                Map.of("id", 1L, "phase", phase, "variant", variant, "down", down, "targets", List.of("n2"));
         history.add(
                 new Operation(history.size(), now, Operation.NEMESIS, Operation.Type.INFO, "disk", null, fault, null));
     }

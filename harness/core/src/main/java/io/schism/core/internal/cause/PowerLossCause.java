@@ -1,9 +1,9 @@
 package io.schism.core.internal.cause;
 
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.results.spi.cluster.CauseContext;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RecordedCall;
@@ -72,7 +72,7 @@ final class PowerLossCause {
     /** Returns the power failures in which a majority of nodes lost unsynced data. */
     private Stream<FaultPeriod> powerFailures() {
         return context.run().faults().stream()
-                .filter(fault -> fault.is(Family.POWER) && fault.verified() && fault.begun() != null)
+                .filter(fault -> fault.has(Effect.LOSES_UNSYNCED) && fault.verified() && fault.begun() != null)
                 .filter(fault -> fault.targets().stream()
                                         .filter(node ->
                                                 fault.effect().measures().get(node) instanceof Number bytes

@@ -1,5 +1,6 @@
 package io.schism.core.internal.cause;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RoleChange.Role;
@@ -182,7 +183,7 @@ final class StaleReadCause {
 
     private Optional<Isolation> paused(String node, long moment) {
         return context.activeFaults(moment)
-                .filter(fault -> fault.down().contains(node) && fault.pauses() && fault.healed() != null)
+                .filter(fault -> fault.down().contains(node) && fault.has(Effect.SUSPENDS) && fault.healed() != null)
                 .findFirst()
                 .map(fault -> during(node, "paused", fault));
     }

@@ -1,7 +1,7 @@
 package io.schism.core.internal.coverage;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.spi.history.Restores;
 import io.schism.nemesis.control.Node;
@@ -33,10 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class CoverageCounter {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
-    /** Faults that keep a process dead until they are healed. Other faults can take a node down without killing it. */
-    private static final Family[] KILLS = {
-        Family.KILL, Family.TERMINATE, Family.POWER, Family.MEMORY, Family.CORRUPT_FILE
-    };
 
     /** The number of leases and of partitions that a {@link Tally} remembers. */
     private static final int MAX_REMEMBERED = 2_000;
@@ -129,7 +125,7 @@ final class CoverageCounter {
             tally.add(Coverage.WATCH_RESUMED, watchesResumed(calls, tally));
         }
         tally.add(Coverage.RESPONSE_AFTER_RESTART, responsesAfter(calls, CoverageCounter::kills));
-        tally.add(Coverage.RESPONSE_AFTER_PAUSE, responsesAfter(calls, FaultPeriod::pauses));
+        tally.add(Coverage.RESPONSE_AFTER_PAUSE, responsesAfter(calls, fault -> fault.has(Effect.SUSPENDS)));
         tally.add(Coverage.WRITE_WITHOUT_QUORUM, writesWithoutMajority(writes));
         tally.add(
                 Coverage.INDETERMINATE_WRITE,
@@ -171,7 +167,7 @@ final class CoverageCounter {
         fromTally.accept(Coverage.WRITE_WITHOUT_QUORUM, true);
         fromTally.accept(Coverage.INDETERMINATE_WRITE, true);
         counts.put(Coverage.SNAPSHOT_INSTALLED, events.snapshots());
-        counts.put(Coverage.MEMBERSHIP_CHANGE, countFaults(fault -> fault.is(Family.MEMBERSHIP)));
+        counts.put(Coverage.MEMBERSHIP_CHANGE, countFaults(Effect.CHANGES_MEMBERS));
         counts.put(
                 Coverage.LEADER_CHANGE,
                 countIfObservable(leaders, () -> changes().size()));
@@ -180,17 +176,17 @@ final class CoverageCounter {
                 countIfObservable(leaders, () -> staleLeaders().size()));
         counts.put(Coverage.CLOSE_ELECTION, countIfObservable(leaders, this::closeElections));
         counts.put(Coverage.FULL_CLUSTER_STOP, fullClusterStops());
+        counts.put(Coverage.COMPACTION, tally.get(Coverage.COMPACTION) + countFaults(Effect.COMPACTS));
+        counts.put(Coverage.CLOCK_FAULT, countFaults(Effect.SKEWS_CLOCK));
+        counts.put(Coverage.DISK_FAULT, countFaults(Effect.FAILS_IO, Effect.STALLS_DISK));
+        counts.put(Coverage.PACKET_FAULT, countFaults(Effect.IMPAIRS_PACKETS));
+        counts.put(Coverage.NODE_WIPED, countFaults(Effect.WIPES));
         counts.put(
-                Coverage.COMPACTION,
-                tally.get(Coverage.COMPACTION)
-                        + countFaults(fault ->
-                                fault.is(Family.MAINTENANCE) && fault.variant().equals("compact")));
-        counts.put(Coverage.CLOCK_FAULT, countFaults(fault -> fault.is(Family.CLOCK)));
-        counts.put(Coverage.DISK_FAULT, countFaults(fault -> fault.is(Family.DISK)));
-        counts.put(Coverage.PACKET_FAULT, countFaults(fault -> fault.is(Family.PACKET)));
-        counts.put(Coverage.NODE_WIPED, countFaults(fault -> fault.is(Family.WIPE)));
-        counts.put(Coverage.VERSION_CHANGE, countFaults(fault -> fault.is(Family.UPGRADE)));
-        counts.put(Coverage.SNAPSHOT_RESTORE, countFaults(fault -> fault.is(Family.RESTORE)));
+                Coverage.VERSION_CHANGE,
+                faults.stream()
+                        .filter(fault -> fault.family().equals(FaultPeriod.UPGRADE))
+                        .count());
+        counts.put(Coverage.SNAPSHOT_RESTORE, countFaults(Effect.RESTORES_SNAPSHOT));
         return counts;
     }
 
@@ -198,8 +194,8 @@ final class CoverageCounter {
         return visible ? (Long) rule.getAsLong() : null;
     }
 
-    private long countFaults(Predicate<FaultPeriod> kind) {
-        return faults.stream().filter(kind).count();
+    private long countFaults(Effect... effects) {
+        return faults.stream().filter(fault -> fault.has(effects)).count();
     }
 
     private String nodeOf(CoveredCall call) {
@@ -207,7 +203,7 @@ final class CoverageCounter {
     }
 
     private static boolean kills(FaultPeriod fault) {
-        return fault.is(KILLS) || Roles.restartsAtOnce(fault);
+        return fault.has(Effect.KILLS, Effect.RESTARTS);
     }
 
     private static long healed(FaultPeriod fault) {
@@ -334,7 +330,7 @@ final class CoverageCounter {
     private long readsAtIsolatedNode(List<CoveredCall> reads, List<CoveredCall> writes, Tally tally) {
         Set<CoveredCall> found = Collections.newSetFromMap(new IdentityHashMap<>()); // partitions can overlap
         for (FaultPeriod fault : faults) {
-            if (!fault.is(Family.PARTITION)) {
+            if (!fault.has(Effect.CUTS_LINKS)) {
                 continue; // flapping links let some traffic through
             }
             for (String node : info.nodes()) {
@@ -365,8 +361,9 @@ final class CoverageCounter {
 
     /** Counts writes acknowledged just before a power failure or during its injection, when fsync is blocked. */
     private long writesBeforePowerFailure(List<CoveredCall> writes) {
-        List<FaultPeriod> failures =
-                faults.stream().filter(fault -> fault.is(Family.POWER)).toList();
+        List<FaultPeriod> failures = faults.stream()
+                .filter(fault -> fault.has(Effect.LOSES_UNSYNCED))
+                .toList();
         return writes.stream()
                 .filter(write -> write.ok()
                         && failures.stream()
@@ -438,7 +435,7 @@ final class CoverageCounter {
     }
 
     private static long resumed(FaultPeriod fault) {
-        return Roles.restartsAtOnce(fault) ? fault.start() : healed(fault);
+        return fault.has(Effect.RESTARTS) ? fault.start() : healed(fault);
     }
 
     /** Returns the nodes whose process is dead at the given time. */

@@ -1,7 +1,7 @@
 package io.schism.core.internal.coverage;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.results.spi.run.RunInfo;
 import java.util.Collection;
 import java.util.List;
@@ -30,7 +30,7 @@ final class NearMisses {
     private static boolean occurredDuring(FaultPeriod fault, long time, RunInfo info, Collection<CoveredCall> calls) {
         Long begun = fault.begun();
         Long healed = fault.healed();
-        if (!fault.is(Family.PARTITION) || !fault.verified() || begun == null || healed == null || begun < time) {
+        if (!fault.has(Effect.CUTS_LINKS) || !fault.verified() || begun == null || healed == null || begun < time) {
             return false;
         }
         List<String> minority = info.nodes().stream()

@@ -2,7 +2,6 @@ package io.schism.core.internal.faults;
 
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;
@@ -78,8 +77,8 @@ final class RandomFaults implements FaultSource {
                 .withTargets(configuration.targets())
                 .withOnlyNamed(TestDefaults.of(configuration.system()).optInFaults());
         boolean partitionsNodes = selected.items().stream()
-                .anyMatch(item -> item.fault().equals(Family.PARTITION.id())
-                        && item.variant().isEmpty());
+                .anyMatch(item ->
+                        item.fault().equals("partition") && item.variant().isEmpty());
         if (partitionsNodes && configuration.nodes() < 2 && !selected.everything()) {
             throw new UsageException("--faults partition requires at least 2 nodes; use --nodes 3,"
                     + " or partition:client-node to partition the clients from the node");
@@ -216,8 +215,8 @@ final class RandomFaults implements FaultSource {
 
     private static boolean partitionsNodes(Plan plan) {
         return plan.faults().stream()
-                .anyMatch(fault -> fault.fault().equals(Family.PARTITION.id())
-                        && !fault.variant().contains("client"));
+                .anyMatch(fault ->
+                        fault.fault().equals("partition") && !fault.variant().contains("client"));
     }
 
     /**
@@ -230,7 +229,7 @@ final class RandomFaults implements FaultSource {
                 drawn.faults().size() + 1,
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(4),
-                Family.CLOCK.id(),
+                "clock",
                 "bump",
                 configuration.seed(),
                 Map.of(

@@ -2,6 +2,7 @@ package io.schism.core.internal.progress;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -24,6 +25,7 @@ record IdleCatchUp(IdleControl control) implements Fault {
 
     static FaultVariant variant() {
         return IdleFaults.variant("Pauses the clients, and resumes them only when every node has caught up.")
+                .causes(Effect.IDLES_CLIENTS)
                 .verifiedBy("the number of client calls in flight, which must not grow")
                 .named(
                         "catch-up",

@@ -5,6 +5,7 @@ import io.schism.api.spi.system.AdminRequests;
 import io.schism.api.spi.system.AdminRequests.Sequence;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -63,8 +64,8 @@ final class IdleRestarts implements Fault {
 
     static FaultVariant variant() {
         return IdleFaults.variant("Pauses the clients, and restarts nodes after each kind of administrative request.")
+                .causes(Effect.IDLES_CLIENTS, Effect.RESTARTS)
                 .verifiedBy("the requests and the restarted nodes of each round")
-                .kills()
                 .named("restart", (planned, nodes, controls, random) -> new IdleRestarts(controls, random));
     }
 

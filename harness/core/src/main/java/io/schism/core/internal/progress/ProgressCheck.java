@@ -9,8 +9,8 @@ import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.ExemptionRule;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.supervisor.RecoveryCheck;
@@ -205,7 +205,7 @@ public final class ProgressCheck {
             return unknownFault
                     || faults.overlapping(time, Long.MAX_VALUE).stream()
                             .filter(fault -> !fault.family().equals(IdleFaults.FAMILY))
-                            .anyMatch(fault -> !(fault.is(Family.MEMBERSHIP)
+                            .anyMatch(fault -> !(fault.has(Effect.CHANGES_MEMBERS)
                                     && fault.targets().isEmpty())); // an added member
         }
     }

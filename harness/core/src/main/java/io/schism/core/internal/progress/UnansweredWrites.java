@@ -9,12 +9,12 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PendingInvocations;
 import io.schism.checkers.spi.check.ViolationCollector;
-import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.spi.replica.Observation;
@@ -36,6 +36,9 @@ public final class UnansweredWrites {
 
     /** The writes that take one request. Others may be loops in the client. */
     private static final Set<String> WRITES = Set.of("put", "write");
+
+    private static final Set<Effect> STOPPING =
+            Set.of(Effect.KILLS, Effect.RESTARTS, Effect.SUSPENDS, Effect.LOSES_UNSYNCED);
 
     private static final long OVERTAKING_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_SUSPECTS = 10_000;
@@ -115,12 +118,8 @@ public final class UnansweredWrites {
     /** Returns whether all faults of that time merely stopped other nodes. */
     private boolean undisturbed(String node, Operation invocation, Operation timeout) {
         return faults.overlapping(invocation.time() - OVERTAKING_NANOS, timeout.time()).stream()
-                .allMatch(fault -> fault.is(
-                                FaultPeriod.Family.KILL,
-                                FaultPeriod.Family.POWER,
-                                FaultPeriod.Family.RESTART,
-                                FaultPeriod.Family.PAUSE)
-                        && !fault.affects(node));
+                .allMatch(fault ->
+                        !fault.effects().isEmpty() && STOPPING.containsAll(fault.effects()) && !fault.affects(node));
     }
 
     /** Returns the violations, if there are any. Call this once, after all faults have been recorded. */

@@ -153,7 +153,7 @@ public final class Recognition {
                     .map(caveat -> "it is " + caveat + ", and in " + software + " it")
                     .orElse(software + (first.documented() ? " documents it, and it" : " is affected, and the bug"));
             String reason = subject + " explains every violation" + together;
-            if (run.faults().stream().anyMatch(fault -> fault.is(FaultPeriod.Family.UPGRADE))) {
+            if (run.faults().stream().anyMatch(fault -> fault.family().equals(FaultPeriod.UPGRADE))) {
                 reason += "; the run changed the members' versions, so the violations may come from the other one";
             }
             if (!first.documented() && !KnownBugs.isRelease(run.info().versions())) {

@@ -11,6 +11,7 @@ import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.Observation;
@@ -67,7 +68,7 @@ public final class RecoveryCheck {
         List<Observation> observations();
 
         /** Performs a repair, and records it as a fault of the given family so that checkers allow for it. */
-        void repair(String family, String name, Node node, Runnable work);
+        void repair(String family, Effect effect, String name, Node node, Runnable work);
     }
 
     /** Creates the check; a stall shorter than {@code stallLimit} is never a failure. */
@@ -108,7 +109,9 @@ public final class RecoveryCheck {
         List<Node> others = environment.nodes().stream()
                 .filter(node -> unhealed.stream().noneMatch(fault -> fault.affects(node.name())))
                 .toList();
-        if (unhealed.isEmpty() || !unhealed.stream().allMatch(FaultPeriod::changesMembership) || !isQuorum(others)) {
+        if (unhealed.isEmpty()
+                || !unhealed.stream().allMatch(fault -> fault.has(Effect.CHANGES_MEMBERS, Effect.WIPES))
+                || !isQuorum(others)) {
             return;
         }
         long start = supervisor.now();
@@ -224,7 +227,7 @@ public final class RecoveryCheck {
                 new Incident.Excused(supervisor.now(), node + " was missing from the member list", exemption.get()));
         MembershipControl membership = controls.get(Control.MEMBERSHIP);
         controls.hazards().begin(READMISSION, Hazard.MEMBERSHIP_CHANGE, List.of(node));
-        return tryRepair("membership", node + " rejoins the cluster", node, () -> {
+        return tryRepair("membership", Effect.CHANGES_MEMBERS, node + " rejoins the cluster", node, () -> {
             controls.processes().whileDead(node, dead -> {
                 membership.remove(dead);
                 membership.readmit(dead);
@@ -268,14 +271,15 @@ public final class RecoveryCheck {
         return exemption.isPresent()
                 && tryRepair(
                         "restart",
+                        Effect.RESTARTS,
                         "restart " + node,
                         node,
                         () -> controls.processes().restart(node));
     }
 
-    private boolean tryRepair(String family, String name, Node node, Runnable work) {
+    private boolean tryRepair(String family, Effect effect, String name, Node node, Runnable work) {
         try {
-            run.repair(family, name, node, work);
+            run.repair(family, effect, name, node, work);
             return true;
         } catch (FaultException e) {
             supervisor.incidents.add(new Incident.Inconclusive(

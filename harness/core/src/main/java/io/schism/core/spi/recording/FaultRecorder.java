@@ -4,9 +4,9 @@ import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.FaultChanged;
 import io.schism.api.spi.event.RunEvent.ReplicaObserved;
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.checkers.spi.history.FaultTimeline.Phase;
 import io.schism.core.spi.engine.Recorder;
 import io.schism.nemesis.control.Link;
@@ -53,9 +53,9 @@ public final class FaultRecorder implements AutoCloseable {
     }
 
     /** Runs {@code work}, which repairs a node, and records it as a fault so that checkers allow for its effects. */
-    public void repair(String family, String name, Node node, Runnable work) {
+    public void repair(String family, Effect effect, String name, Node node, Runnable work) {
         Subject repair = new Subject(family, nextId(), name, List.of(node.name()));
-        record(repair, Phase.BEGUN);
+        record(repair, Phase.BEGUN, Effects.of(List.of(effect)));
         work.run();
         record(repair, Phase.HEALED);
     }
@@ -70,8 +70,12 @@ public final class FaultRecorder implements AutoCloseable {
         if (event.what() instanceof Begun begun) {
             long since = Math.max(0, event.time() - begun.latency().toNanos());
             List<List<String>> cut = begun.cut().stream().map(Link::ends).toList();
-            record(fault, Phase.BEGUN, new Injection(event.planned().variant(), since, names(begun.down()), cut));
-            if (fault.family().equals(Family.CLOCK.id())) {
+            record(
+                    fault,
+                    Phase.BEGUN,
+                    new Injection(event.planned().variant(), since, names(begun.down()), cut),
+                    Effects.of(event.effects()));
+            if (event.effects().contains(Effect.SKEWS_CLOCK)) {
                 leaders.clockSkewed(fault.id());
             }
         } else if (event.what() instanceof Healed) {
@@ -85,15 +89,17 @@ public final class FaultRecorder implements AutoCloseable {
     }
 
     /**
-     * Records a failed injection as a fault, so that checkers excuse what it may have disturbed. It has a family of its
-     * own, because one such as {@code restore} would claim that data was lost. Only a clock fault keeps its family.
-     * If the rollback failed, the fault never ends.
+     * Records a failed injection as a fault, so that checkers excuse what it may have disturbed. It has no effects,
+     * because one such as {@link Effect#RESTORES_SNAPSHOT} would claim that data was lost. Only a clock fault keeps its
+     * family and its skew. If the rollback failed, the fault never ends.
      */
     private void recordAttempt(FaultEvent event, Aborted aborted) {
-        String family = event.planned().fault().equals(Family.CLOCK.id()) ? Family.CLOCK.id() : aborted.event();
+        List<Effect> skew =
+                event.effects().stream().filter(Effect.SKEWS_CLOCK::equals).toList();
+        String family = skew.isEmpty() ? aborted.event() : event.planned().fault();
         Subject attempt = new Subject(family, nextId(), "failed attempt at " + event.name(), names(event.targets()));
         long since = Math.max(0, event.time() - aborted.latency().toNanos());
-        record(attempt, Phase.BEGUN, new Attempt(since, List.of()));
+        record(attempt, Phase.BEGUN, new Attempt(since, List.of()), Effects.of(skew));
         if (aborted.rolledBack()) {
             record(attempt, Phase.HEALED);
         }
@@ -138,6 +144,12 @@ public final class FaultRecorder implements AutoCloseable {
     private record Value(long id, String phase, String name, List<String> targets) {}
 
     private record Injection(String variant, long since, List<String> down, List<List<String>> cut) {}
+
+    private record Effects(List<String> effects) {
+        static Effects of(List<Effect> effects) {
+            return new Effects(effects.stream().map(Effect::id).toList());
+        }
+    }
 
     private record Attempt(long since, List<String> down) {}
 

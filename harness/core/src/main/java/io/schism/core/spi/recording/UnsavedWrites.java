@@ -3,10 +3,10 @@ package io.schism.core.spi.recording;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.ViolationCollector;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.spi.engine.Recorder;
@@ -55,7 +55,7 @@ public final class UnsavedWrites {
 
     /** Records the event if it verifies a power failure or belongs to a membership fault. */
     void record(FaultEvent event, long historySize) {
-        if (event.planned().fault().equals(Family.MEMBERSHIP.id())) {
+        if (event.effects().contains(Effect.CHANGES_MEMBERS)) {
             othersMayHaveJoined = true;
         }
         if (event.what() instanceof FaultEvent.Evidence evidence

@@ -3,6 +3,7 @@ package io.schism.core.spi.run;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.faults.Capabilities;
@@ -10,6 +11,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.WorkDone;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.Coverage;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.run.FaultSource.Missing;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.ApplicationEvents;
@@ -23,14 +25,11 @@ import io.schism.results.spi.result.ScopeItem.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Collects the scope of a run in real time, as the run proceeds. Not thread-safe. */
 final class RealTimeScope {
     /** The guarantee that faults which restart nodes exist to test. */
     private static final String AFTER_RESTART = "same-state-after-restart";
-
-    private static final Set<String> RESTARTING = Set.of("kill", "power", "restart");
 
     private final RunConfiguration configuration;
     private final List<ScopeItem> items = new ArrayList<>();
@@ -48,7 +47,7 @@ final class RealTimeScope {
                 && configuration.plan().isEmpty()
                 && configuration.endpoints().isEmpty();
         for (CheckKind kind : CheckKind.values()) {
-            kind.families().stream().findFirst().ifPresent(typical -> {
+            kind.typicalFault().ifPresent(typical -> {
                 Optional<Omission> omission =
                         turnedOff || (kind == CheckKind.MESSAGE_FAULTS && configuration.protocol() == ProtocolMode.OFF)
                                 ? Optional.empty()
@@ -72,16 +71,23 @@ final class RealTimeScope {
      */
     void healed(NemesisSummary summary, boolean asPlanned) {
         complete = asPlanned;
+        FaultCatalog catalog = configuration.plugins().faults();
         for (PlannedFault fault : summary.exercised()) {
             items.add(ScopeItem.checked(Kind.FAULT, fault.fault(), 1));
             boolean onInstance = fault.fault().equals(ApplicationEvents.FAULT_FAMILY);
-            CheckKind.ofFamily(onInstance ? fault.variant() : fault.fault())
-                    .ifPresent(kind -> items.add(ScopeItem.checked(Kind.CHECK, kind.id(), 1)));
-            restartsRequested |= !configuration.optionalFaults() && RESTARTING.contains(fault.fault());
+            List<Effect> effects =
+                    onInstance ? catalog.effects(fault.variant(), "") : catalog.effects(fault.fault(), fault.variant());
+            CheckKind.of(effects).ifPresent(kind -> items.add(ScopeItem.checked(Kind.CHECK, kind.id(), 1)));
+            restartsRequested |= !configuration.optionalFaults() && !onInstance && restartsWithState(effects);
         }
         summary.missed()
                 .forEach(missed -> items.add(
                         ScopeItem.leftOut(Kind.FAULT, missed.fault().fault(), Cause.NOT_REACHED, missed.reason())));
+    }
+
+    private static boolean restartsWithState(List<Effect> effects) {
+        return (effects.contains(Effect.KILLS) || effects.contains(Effect.RESTARTS))
+                && effects.stream().noneMatch(Effect::erasesState);
     }
 
     /** Records what the faults were to exercise, and have not. Call this after {@link #healed}. */

@@ -7,6 +7,7 @@ import io.schism.api.system.ElectionTimeout;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
@@ -325,7 +326,7 @@ final class RunRecovery implements RecoveryCheck.Run {
     }
 
     @Override
-    public void repair(String family, String name, Node node, Runnable work) {
-        recording.faults.repair(family, name, node, work);
+    public void repair(String family, Effect effect, String name, Node node, Runnable work) {
+        recording.faults.repair(family, effect, name, node, work);
     }
 }

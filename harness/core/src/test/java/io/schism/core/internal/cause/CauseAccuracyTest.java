@@ -11,6 +11,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
@@ -348,6 +349,7 @@ class CauseAccuracyTest {
                     faults.size() + 1,
                     family,
                     "",
+                    StoredEffects.byName(family, ""),
                     family,
                     new FaultPeriod.Reach(
                             NODES, down, cut.stream().map(Link::ends).toList()),

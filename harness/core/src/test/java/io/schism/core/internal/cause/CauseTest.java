@@ -7,11 +7,13 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
@@ -30,6 +32,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests each {@link Cause} rule on a run that it explains and on a run that lacks one of its preconditions. Processes
@@ -65,9 +69,10 @@ class CauseTest {
                         + " n3 still served reads as leader of term 2 until 22.3 s.");
     }
 
-    @Test
-    void explainsPausedStaleLeader() {
-        faults.add(fault("pause", 18.4, 21, List.of("n3"), List.of("n3"), List.of(), ""));
+    @ParameterizedTest
+    @ValueSource(strings = {"pause", "suspend"})
+    void explainsPausedStaleLeader(String family) {
+        faults.add(fault(family, 18.4, 21, List.of("n3"), List.of("n3"), List.of(), ""));
         replaceLeader(19.7, 21.6);
         staleReadOn(2);
 
@@ -403,6 +408,7 @@ class CauseTest {
                 1,
                 family,
                 "",
+                family.equals("suspend") ? List.of(Effect.SUSPENDS) : StoredEffects.byName(family, ""),
                 family,
                 new FaultPeriod.Reach(
                         targets, down, cut.stream().map(Link::ends).toList()),
@@ -417,6 +423,7 @@ class CauseTest {
                 1,
                 "power",
                 "",
+                StoredEffects.byName("power", ""),
                 "power",
                 new FaultPeriod.Reach(nodes, nodes, List.of()),
                 new FaultPeriod.Timing(null, nanos(20.8), nanos(20.9), null, 0),

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.spi.Coverage;
@@ -86,6 +88,7 @@ class CoverageCheckerTest {
                 1,
                 "kill",
                 "",
+                StoredEffects.byName("kill", ""),
                 "",
                 new FaultPeriod.Reach(NODES, List.of("n3"), List.of()),
                 new FaultPeriod.Timing(null, nanos(13), null, 4000.0, 0),
@@ -235,6 +238,16 @@ class CoverageCheckerTest {
     }
 
     @Test
+    void countsAPluginsFaultByItsEffect() {
+        call(1, 9.1, 9.5, "read", Type.OK);
+        faults.add(fault("suspend", List.of(), 5, 9, List.of("n2"), List.of()));
+        assertThat(times(Coverage.RESPONSE_AFTER_PAUSE)).isZero();
+
+        faults.set(0, fault("suspend", List.of(Effect.SUSPENDS), 5, 9, List.of("n2"), List.of()));
+        assertThat(times(Coverage.RESPONSE_AFTER_PAUSE)).isEqualTo(1);
+    }
+
+    @Test
     void countsQuorumLossAndFullClusterStop() {
         faults.add(fault("kill", 5, 9, List.of("n1"), List.of()));
         call(0, 7, 7.1, "write", Type.FAIL);
@@ -267,6 +280,7 @@ class CoverageCheckerTest {
                 1,
                 fault.family(),
                 "",
+                StoredEffects.byName(fault.family(), ""),
                 "",
                 new FaultPeriod.Reach(List.of(), List.of(), List.of()),
                 new FaultPeriod.Timing(null, 5L, 9L, null, 0),
@@ -333,6 +347,7 @@ class CoverageCheckerTest {
                 1,
                 "disk",
                 "hung",
+                StoredEffects.byName("disk", "hung"),
                 "",
                 new FaultPeriod.Reach(NODES, NODES, List.of()),
                 new FaultPeriod.Timing(null, nanos(3), nanos(13), null, 0),
@@ -570,10 +585,16 @@ class CoverageCheckerTest {
     }
 
     private static FaultPeriod fault(String family, double from, double to, List<String> down, List<Link> cut) {
+        return fault(family, StoredEffects.byName(family, ""), from, to, down, cut);
+    }
+
+    private static FaultPeriod fault(
+            String family, List<Effect> effects, double from, double to, List<String> down, List<Link> cut) {
         return new FaultPeriod(
                 1,
                 family,
                 "",
+                effects,
                 family,
                 new FaultPeriod.Reach(down, down, cut.stream().map(Link::ends).toList()),
                 new FaultPeriod.Timing(null, nanos(from), nanos(to), null, 0),

@@ -25,6 +25,11 @@ class UnansweredWritesTest {
         "n1, 3, 4000, kill, n2, false",
         "n3, 2, 4000, kill, n2, false",
         "n1, 2, 4000, pause, n1, false",
+        "n1, 2, 4000, pause, n2, true",
+        "n1, 2, 4000, suspend, n1, false",
+        "n1, 2, 4000, suspend, n2, true",
+        "n1, 2, 4000, terminate, n2, true",
+        "n1, 2, 4000, undeclared, n2, false",
         "n1, 2, 4000, partition, n2, false"
     })
     void reportsOnlyAWriteThatAStableLeaderHasOvertaken(
@@ -34,8 +39,9 @@ class UnansweredWritesTest {
         put(1, Operation.Type.INVOKE, laterWrite);
         put(1, Operation.Type.OK, laterWrite + 5);
         put(0, Operation.Type.INFO, 6_000);
-        Map<String, Object> begun =
-                Map.of("id", 1L, "phase", "begun", "targets", List.of(target), "since", nanos(3_000));
+        List<String> effects = fault.equals("suspend") ? List.of("suspends") : List.of();
+        Map<String, Object> begun = Map.of(
+                "id", 1L, "phase", "begun", "effects", effects, "targets", List.of(target), "since", nanos(3_000));
         check.accept(new RunEvent.OperationRecorded(new Operation(
                 index++, nanos(6_500), Operation.NEMESIS, Operation.Type.INFO, fault, null, begun, null)));
         leads(leader, laterTerm, 7_000);

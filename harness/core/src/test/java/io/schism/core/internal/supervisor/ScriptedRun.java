@@ -1,5 +1,6 @@
 package io.schism.core.internal.supervisor;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.control.Node;
 import java.util.List;
@@ -23,7 +24,7 @@ class ScriptedRun implements RecoveryCheck.Run {
     }
 
     @Override
-    public void repair(String family, String name, Node node, Runnable work) {
+    public void repair(String family, Effect effect, String name, Node node, Runnable work) {
         throw new AssertionError("nothing may rescue the cluster");
     }
 }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Effect;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.core.internal.event.EventBus;
@@ -392,6 +394,7 @@ class SupervisorTest {
                 1,
                 family,
                 "",
+                StoredEffects.byName(family, ""),
                 family,
                 new FaultPeriod.Reach(targets, targets, List.of()),
                 new FaultPeriod.Timing(0L, 0L, null, null, 0),
@@ -465,7 +468,7 @@ class SupervisorTest {
         }
 
         @Override
-        public void repair(String family, String name, Node node, Runnable work) {
+        public void repair(String family, Effect effect, String name, Node node, Runnable work) {
             repairs.add(name);
             work.run();
         }

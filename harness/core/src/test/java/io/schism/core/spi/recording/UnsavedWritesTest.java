@@ -3,6 +3,7 @@ package io.schism.core.spi.recording;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -59,7 +60,10 @@ class UnsavedWritesTest {
     @Test
     void acceptsWriteWhenNodeWasAdded() {
         PlannedFault grow = new PlannedFault(2, Duration.ZERO, Duration.ZERO, "membership", "grow", 0, Map.of());
-        unsaved.record(new FaultEvent(grow, 0, "grow", List.of(), new FaultEvent.Planned(grow)), 0);
+        unsaved.record(
+                new FaultEvent(
+                        grow, List.of(Effect.CHANGES_MEMBERS), 0, "grow", List.of(), new FaultEvent.Planned(grow)),
+                0);
         powerFails(400, NODES, 7);
 
         assertThat(check("put", 150, 200, Type.OK)).isEmpty();

@@ -3,6 +3,7 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
@@ -43,6 +44,7 @@ class AbortedInjectionTest {
                 .singleElement()
                 .satisfies(period -> {
                     assertThat(period.family()).isEqualTo("aborted");
+                    assertThat(period.effects()).isEmpty();
                     assertThat(period.down()).isEmpty();
                     assertThat(period.to() - period.from()).isEqualTo(ATTEMPT.toNanos());
                 });
@@ -65,7 +67,13 @@ class AbortedInjectionTest {
             ScriptedLease.stillExists(run);
             PlannedFault planned =
                     new PlannedFault(1, Duration.ZERO, Duration.ZERO, "restore", "snapshot", 1, Map.of());
-            run.fault(new FaultEvent(planned, clock.get(), "restore", List.of(new Node("n1")), outcome));
+            run.fault(new FaultEvent(
+                    planned,
+                    List.of(Effect.RESTORES_SNAPSHOT),
+                    clock.get(),
+                    "restore",
+                    List.of(new Node("n1")),
+                    outcome));
             run.close();
             // The jump of the clock is also recorded as a stall, which would excuse the expiry by itself.
             return History.of(run.recorder().history().operations().stream()

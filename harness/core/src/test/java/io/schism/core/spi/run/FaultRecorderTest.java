@@ -3,8 +3,10 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.event.RunEvent.ReplicaObserved;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.spi.replica.Observation;
@@ -63,13 +65,30 @@ class FaultRecorderTest {
     }
 
     @Test
+    void storesTheEffectsOfAPluginsFaultInTheHistoryAndTheLog() {
+        PlannedFault suspend = new PlannedFault(1, Duration.ZERO, Duration.ZERO, "suspend", "one", 9, Map.of());
+        RunDirectory directory = RunStore.at(runs).create(ScriptedRun.INFO);
+        History history;
+        try (ScriptedRun run = new ScriptedRun(directory, () -> 0)) {
+            Begun begun = new Begun(Duration.ZERO, Duration.ZERO, Before.UNKNOWN, Impact.down(N2));
+            run.fault(new FaultEvent(suspend, List.of(Effect.SUSPENDS), 0, "suspend n2", N2, begun));
+            history = run.recorder().history();
+        }
+
+        assertThat(FaultTimeline.of(history).periods())
+                .flatMap(FaultPeriod::effects)
+                .containsExactly(Effect.SUSPENDS);
+        assertThat(directory.readFaults()).flatMap(FaultPeriod::effects).containsExactly(Effect.SUSPENDS);
+    }
+
+    @Test
     void recordsEachLeaderOnceWhileAClockIsSkewed() {
         PlannedFault clock = new PlannedFault(1, Duration.ZERO, Duration.ZERO, "clock", "bump", 9, Map.of());
         Begun begun = new Begun(Duration.ZERO, Duration.ZERO, new Before(Map.of(), null, null), Impact.on(N2));
         History history;
         try (ScriptedRun run = new ScriptedRun(RunStore.at(runs).create(ScriptedRun.INFO), () -> 0)) {
             run.events.publish(status("n1", true, true, 1));
-            run.fault(new FaultEvent(clock, 0, "clock", N2, begun));
+            run.fault(new FaultEvent(clock, List.of(Effect.SKEWS_CLOCK), 0, "clock", N2, begun));
             run.events.publish(status("n1", true, true, 1));
             run.events.publish(status("n1", false, true, 2));
             run.events.publish(status("n2", true, false, 2));
@@ -101,6 +120,7 @@ class FaultRecorderTest {
             run.fault(new FaultEvent(PAUSE, 0, "pause@one", List.of(), new Planned(PAUSE)));
             run.fault(new FaultEvent(
                     KILL,
+                    List.of(Effect.KILLS),
                     20,
                     "kill n2",
                     N2,
@@ -129,6 +149,7 @@ class FaultRecorderTest {
                                 1,
                                 "kill",
                                 "leader",
+                                StoredEffects.byName("kill", "leader"),
                                 "kill n2",
                                 new FaultPeriod.Reach(List.of("n2"), List.of("n2"), List.of()),
                                 new FaultPeriod.Timing(4_000_000_000L, 20L, 40L, 3.0, 40),
@@ -138,6 +159,7 @@ class FaultRecorderTest {
                                 2,
                                 "pause",
                                 "one",
+                                StoredEffects.byName("pause", "one"),
                                 "pause@one",
                                 new FaultPeriod.Reach(List.of(), List.of(), List.of()),
                                 new FaultPeriod.Timing(5_000_000_000L, null, null, null, 60),
@@ -157,6 +179,8 @@ class FaultRecorderTest {
                                 List.of("n2"),
                                 "variant",
                                 "leader",
+                                "effects",
+                                List.of("kills"),
                                 "since",
                                 0L,
                                 "down",

@@ -59,6 +59,7 @@ class RealTimeScopeTest {
     private Optional<String> noRoles = Optional.empty();
     private Optional<Missing> missing = Optional.empty();
     private List<Checker> checkers = List.of();
+    private String fault = "kill";
 
     @Test
     void rulesOutNothingOnACapableMachine() {
@@ -118,16 +119,22 @@ class RealTimeScopeTest {
         assertThat(result.reason()).contains(advice == null ? "" : advice);
     }
 
-    @Test
-    void needsACheckedCaseOfWhatARequestedFaultExistsToTest() {
+    @ParameterizedTest
+    @CsvSource({"kill", "terminate", "memory", "power", "restart"})
+    void needsACheckedCaseOfWhatARequestedFaultExistsToTest(String restarting) {
+        fault = restarting;
         CheckResult excused = CheckResult.valid("state-machine", "fine")
                 .withGuarantees(List.of(
                         Guarantee.of("same-state", 3),
                         Guarantee.skipped("same-state-after-restart", new ExemptionRule("log-replay", ""))));
 
-        assertThat(conclude(run().faults("kill"), excused).reason())
+        assertThat(conclude(run().faults(fault), excused).reason())
                 .isEqualTo("not checked: guarantee same-state-after-restart (log-replay)");
         assertThat(conclude(run(), excused).verdict()).isEqualTo(Verdict.VALID);
+        for (String other : List.of("pause", "wipe")) {
+            fault = other;
+            assertThat(conclude(run().faults(fault), excused).verdict()).isEqualTo(Verdict.VALID);
+        }
     }
 
     @Test
@@ -215,14 +222,14 @@ class RealTimeScopeTest {
         return new FaultPlanning(configuration, new EventBus(Duration.ZERO), false);
     }
 
-    /** Returns the result of a run with one verified kill. */
+    /** Returns the result of a run with one verified fault. */
     private CheckResult conclude(RunOptions options, CheckResult part) {
         RunConfiguration configuration = options.build();
         Environment environment = answering(Environment.class, Optional.of(answering(DiskControl.class, noDisks)));
         RealTimeScope scope = new RealTimeScope(configuration);
         scope.started(planning(configuration).capabilities(environment, controls()));
-        PlannedFault kill = new PlannedFault(1, Duration.ZERO, Duration.ZERO, "kill", "one", 1, Map.of());
-        scope.healed(new NemesisSummary(1, 1, 1, 1, List.of(), List.of(kill), List.of(), Map.of()), true);
+        PlannedFault planned = new PlannedFault(1, Duration.ZERO, Duration.ZERO, fault, "one", 1, Map.of());
+        scope.healed(new NemesisSummary(1, 1, 1, 1, List.of(), List.of(planned), List.of(), Map.of()), true);
         missing.ifPresent(scope::missed);
         return scope.addTo(CheckResult.compose("run", part.parts().isEmpty() ? List.of(part) : part.parts()), checkers);
     }

@@ -10,6 +10,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.internal.cause.Causes;
 import io.schism.linux.Requires;
@@ -214,6 +215,7 @@ class ClusterDiagramIT {
                 id,
                 family,
                 "",
+                StoredEffects.byName(family, ""),
                 name,
                 new FaultPeriod.Reach(targets, List.of(), List.of()),
                 new FaultPeriod.Timing(null, millis * MILLI, millis * MILLI, null, 0),
@@ -246,6 +248,7 @@ class ClusterDiagramIT {
                 1,
                 "partition",
                 "",
+                StoredEffects.byName("partition", ""),
                 "partition n3 | n1,n2",
                 new FaultPeriod.Reach(
                         List.of("n3"), List.of(), cut.stream().map(Link::ends).toList()),

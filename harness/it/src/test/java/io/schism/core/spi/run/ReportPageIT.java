@@ -11,6 +11,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.model.NullRead;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -230,6 +231,7 @@ class ReportPageIT {
                 1,
                 "partition",
                 "one",
+                StoredEffects.byName("partition", "one"),
                 "partition n1 | n2,n3",
                 new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
                 new FaultPeriod.Timing(0L, 2000 * MILLI, 4000 * MILLI, 100.0, 0),

@@ -2,6 +2,7 @@ package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
@@ -266,12 +267,13 @@ final class EpisodeLog {
         List<String> nodes = List.of(node.name());
         Map<String, Object> measures =
                 Map.of(Verification.LOST_FILES, List.copyOf(loss.files().keySet()), Verification.UNDONE, loss.undone());
-        String family = FaultPeriod.Family.POWER.id();
+
         powerFailures.add(new FaultPeriod(
                 step,
-                family,
+                "power",
                 "",
-                family + " " + node,
+                List.of(Effect.LOSES_UNSYNCED, Effect.KILLS),
+                "power " + node,
                 new FaultPeriod.Reach(nodes, nodes, List.of()),
                 new FaultPeriod.Timing(null, time, time, null, time),
                 new FaultPeriod.MeasuredEffect(true, "", measures),

@@ -4,7 +4,7 @@ import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.TestDefaults;
-import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.history.Effect;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.run.LockStepService.Clues;
@@ -100,23 +100,23 @@ public final class GuidedSearch {
         Set<Family> requests = clues.functions().stream()
                 .flatMap(f -> Stream.ofNullable(REQUESTS.get(f)))
                 .collect(Collectors.toSet());
-        Set<StepKind> steps = Stream.of(FaultPeriod.Family.values())
-                .filter(family -> clues.faults().stream().anyMatch(fault -> fault.is(family)))
-                .flatMap(family -> stepsLike(family).stream())
+        Set<StepKind> steps = clues.faults().stream()
+                .flatMap(fault -> Effect.principal(fault.effects()).stream())
+                .flatMap(effect -> stepsLike(effect).stream())
                 .collect(Collectors.toSet());
         return new SearchFocus(
                 requests.isEmpty() ? Optional.empty() : Optional.of(EpisodeWorkload.STORE), requests, steps);
     }
 
     /** Every episode has partitions, delays and lost messages. */
-    private static Set<StepKind> stepsLike(FaultPeriod.Family family) {
-        return switch (family) {
-            case KILL, TERMINATE, RESTART -> Set.of(StepKind.CRASH);
-            case POWER -> Set.of(StepKind.POWER);
-            case DISK -> Set.of(StepKind.HOLD_SYNC);
-            case PAUSE, FREEZE, CPU_THROTTLE, CLOCK -> Set.of(StepKind.PAUSE);
-            case MEMBERSHIP -> Set.of(StepKind.ADD_VOTER, StepKind.REMOVE, StepKind.REPLACE);
-            case MAINTENANCE -> Set.of(StepKind.COMPACT);
+    private static Set<StepKind> stepsLike(Effect effect) {
+        return switch (effect) {
+            case KILLS, RESTARTS -> Set.of(StepKind.CRASH);
+            case LOSES_UNSYNCED -> Set.of(StepKind.POWER);
+            case FAILS_IO, STALLS_DISK -> Set.of(StepKind.HOLD_SYNC);
+            case SUSPENDS, STARVES, SKEWS_CLOCK -> Set.of(StepKind.PAUSE);
+            case CHANGES_MEMBERS -> Set.of(StepKind.ADD_VOTER, StepKind.REMOVE, StepKind.REPLACE);
+            case MAINTAINS, COMPACTS -> Set.of(StepKind.COMPACT);
             default -> Set.of();
         };
     }

@@ -2,8 +2,8 @@ package io.schism.etcd.internal.bugs;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.results.spi.cluster.CauseContext;
 import io.schism.results.spi.cluster.LeaseRenewal;
 import io.schism.results.spi.cluster.Roles;
@@ -40,8 +40,6 @@ public final class LeaseExpiryCause {
 
     /** How long a revocation can be pending. Servers typically give up after a few seconds plus two elections. */
     private static final long TIMEOUT = TimeUnit.SECONDS.toNanos(16);
-
-    private static final Family[] STALLS = {Family.PAUSE, Family.FREEZE, Family.CPU_THROTTLE, Family.MEMORY};
 
     private final CauseContext context;
     private final List<LeaseRenewal> renewals;
@@ -89,7 +87,7 @@ public final class LeaseExpiryCause {
         long replaced = next.span().from();
         long steppedDown = old.span().to();
         long demoted = faults(old.node(), steppedDown, steppedDown + DEMOTION)
-                .filter(fault -> stalls(fault) || fault.is(Family.DISK))
+                .filter(fault -> fault.has(Effect.SUSPENDS, Effect.STARVES, Effect.FAILS_IO, Effect.STALLS_DISK))
                 .mapToLong(fault -> fault.endOr(observed))
                 .reduce(steppedDown, Math::max);
         LeaseRenewal grant = renewals.get(0);
@@ -179,16 +177,16 @@ public final class LeaseExpiryCause {
     /** Returns what kept the leader from serving keep-alives. Without a fault, the machine stalled it. */
     private Rule rule(Suspect suspect, List<FaultPeriod> atNode) {
         // A stalled disk comes first, so that an overlapping fault cannot disguise a regression of etcd-io/etcd#15247.
-        if (atNode.stream().anyMatch(fault -> fault.is(Family.DISK))) {
+        if (atNode.stream().anyMatch(fault -> fault.has(Effect.FAILS_IO, Effect.STALLS_DISK))) {
             return Rule.LEASES_AFTER_DISK_STALL;
         }
-        if (atNode.stream().anyMatch(LeaseExpiryCause::stalls)) {
+        if (atNode.stream().anyMatch(fault -> fault.has(Effect.SUSPENDS, Effect.STARVES))) {
             return Rule.LEASES_AFTER_PAUSE;
         }
         String node = suspect.old.node();
         boolean partitioned = context.activeFaults(Math.min(suspect.next.span().from(), suspect.steppedDown))
                 .anyMatch(fault -> fault.cutsLinkOf(node)
-                        || (fault.is(Family.PACKET, Family.MESSAGE)
+                        || (fault.has(Effect.IMPAIRS_PACKETS, Effect.INTERCEPTS_MESSAGES)
                                 && fault.targets().contains(node)));
         return partitioned ? Rule.LEASES_AFTER_PARTITION : Rule.LEASES_AFTER_PAUSE;
     }
@@ -200,10 +198,6 @@ public final class LeaseExpiryCause {
                         && fault.begun() != null
                         && fault.targets().contains(node))
                 .filter(fault -> fault.start() <= to && fault.endOr(observed) >= from);
-    }
-
-    private static boolean stalls(FaultPeriod fault) {
-        return fault.is(STALLS);
     }
 
     private LeaseRenewal lastRenewal() {

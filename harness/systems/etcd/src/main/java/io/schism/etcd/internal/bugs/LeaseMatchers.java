@@ -2,9 +2,9 @@ package io.schism.etcd.internal.bugs;
 
 import io.schism.api.spi.bugs.Violation;
 import io.schism.base.spi.input.Durations;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.cluster.LeaseRenewal;
@@ -150,7 +150,7 @@ final class LeaseMatchers {
         String leader = leader(run, renewal.acknowledged()).orElse("");
         return run.faults().stream()
                 .anyMatch(fault -> fault.verified()
-                        && fault.is(Family.DISK)
+                        && fault.has(Effect.FAILS_IO, Effect.STALLS_DISK)
                         && fault.targets().contains(leader)
                         && fault.start() < renewal.acknowledged()
                         && fault.endOr(Long.MAX_VALUE) > renewal.sent());
@@ -219,7 +219,7 @@ final class LeaseMatchers {
      */
     private static boolean timeoutsMayDiffer(RunRecord run, long from, long to) {
         return run.faults().stream()
-                .filter(fault -> fault.is(FaultPeriod.Family.RETUNE) && mayAct(fault, from, to))
+                .filter(fault -> fault.family().equals("retune") && mayAct(fault, from, to))
                 .map(period -> period.effect().measures())
                 .anyMatch(changed -> changed.isEmpty() || changed.containsKey(EtcdSettings.ELECTION_TIMEOUT.name()));
     }

@@ -9,10 +9,10 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.spi.check.ViolationCollector;
-import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.etcd.internal.operator.OperatorEvent.Alarmed;
 import io.schism.etcd.internal.operator.OperatorEvent.DowngradeCancelled;
@@ -233,7 +233,7 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
         if (found.isOfViews()) {
             Map<String, String> intact = new TreeMap<>(found.states());
             faults.overlapping(time - ALARM_DELAY.toNanos(), time).stream()
-                    .filter(FaultPeriod::corruptsFiles)
+                    .filter(fault -> fault.has(Effect.CORRUPTS_FILES))
                     .forEach(fault -> fault.targets().forEach(intact::remove));
             if (Set.copyOf(intact.values()).size() > 1
                     || Set.copyOf(found.states().values()).equals(Set.copyOf(intact.values()))) {
@@ -242,7 +242,7 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
         }
         return faults.exemption(
                 INJECTED_CORRUPTION,
-                fault -> fault.corruptsFiles() && found.mayStemFrom(fault.targets()),
+                fault -> fault.has(Effect.CORRUPTS_FILES) && found.mayStemFrom(fault.targets()),
                 time,
                 time,
                 ALARM_DELAY);

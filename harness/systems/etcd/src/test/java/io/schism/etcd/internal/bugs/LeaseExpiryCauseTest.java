@@ -8,6 +8,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
@@ -105,6 +106,7 @@ class LeaseExpiryCauseTest {
                 1,
                 family,
                 "",
+                StoredEffects.byName(family, ""),
                 family,
                 new FaultPeriod.Reach(
                         targets, down, cut.stream().map(Link::ends).toList()),

@@ -9,6 +9,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.RunInfo;
@@ -70,6 +71,7 @@ class ServerCrashesTest {
                 1,
                 "power",
                 "all",
+                StoredEffects.byName("power", "all"),
                 "power n1",
                 new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
                 new FaultPeriod.Timing(10L, 10L, 15L, null, 0),

@@ -1,7 +1,7 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.util.ArrayList;
@@ -31,7 +31,8 @@ record Failover(String fault, String leader, long term, long nanos) {
                     .filter(fault -> fault.begun() != null && fault.begun() > old.time() && fault.begun() < next.time())
                     .filter(fault -> next.term() > old.term() && hits(fault, old.node()))
                     // A restart is over at once, but any other fault that has been healed did not cause the election.
-                    .filter(fault -> fault.healed() == null || fault.healed() > next.time() || fault.is(Family.RESTART))
+                    .filter(fault ->
+                            fault.healed() == null || fault.healed() > next.time() || fault.has(Effect.RESTARTS))
                     .max(Comparator.comparingLong(FaultPeriod::start))
                     .ifPresent(fault -> failovers.add(
                             new Failover(fault.name(), next.node(), next.term(), next.time() - fault.start())));

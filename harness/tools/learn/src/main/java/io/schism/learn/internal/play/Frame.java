@@ -1,5 +1,6 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.learn.internal.play.ClusterSampler.Reading;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
@@ -88,11 +89,11 @@ record Frame(long time, List<NodeState> nodes, List<LinkState> links, List<Fault
         long roleTime = known;
         Optional<String> down = active.stream()
                 .filter(fault -> fault.down().contains(name))
-                .min(Comparator.comparing(FaultPeriod::pauses))
+                .min(Comparator.comparing(fault -> fault.has(Effect.SUSPENDS)))
                 .map(FaultPeriod::family);
         boolean died = begun.stream()
                 .anyMatch(fault -> fault.down().contains(name)
-                        && !fault.pauses()
+                        && !fault.has(Effect.SUSPENDS)
                         && fault.begun() != null
                         && fault.begun() > roleTime);
         return new NodeState(

@@ -3,6 +3,7 @@ package io.schism.learn.internal.play;
 import io.schism.api.spi.event.RunEvent.FaultChanged;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -210,7 +211,7 @@ final class RunView {
             return reported;
         }
         List<String> down = faults.stream()
-                .filter(fault -> fault.healed() == null && !fault.pauses())
+                .filter(fault -> fault.healed() == null && !fault.has(Effect.SUSPENDS))
                 .flatMap(fault -> fault.down().stream())
                 .toList();
         return raft.members().stream()

@@ -3,6 +3,7 @@ package io.schism.learn.internal.play;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.base.spi.json.Json;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.learn.internal.play.Frame.LinkState;
@@ -61,6 +62,7 @@ class FrameTest {
                 begun,
                 family,
                 "",
+                StoredEffects.byName(family, ""),
                 family,
                 new FaultPeriod.Reach(down, down, cut.stream().map(Link::ends).toList()),
                 new FaultPeriod.Timing(null, begun, healed, null, 0),
@@ -74,6 +76,7 @@ class FrameTest {
                 1,
                 "pause",
                 "",
+                StoredEffects.byName("pause", ""),
                 "pause n1",
                 new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
                 new FaultPeriod.Timing(0L, null, null, null, 0),

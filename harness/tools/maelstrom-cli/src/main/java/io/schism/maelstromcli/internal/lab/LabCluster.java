@@ -2,6 +2,7 @@ package io.schism.maelstromcli.internal.lab;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;
@@ -232,7 +233,8 @@ final class LabCluster implements RaftNetwork.Router {
             if (count > 0) {
                 String what = Formats.count(count, copy == Copy.LATE ? "late message" : "duplicate");
                 network.record(
-                        FaultPeriod.Family.MESSAGE,
+                        "message",
+                        Effect.INTERCEPTS_MESSAGES,
                         "deliver " + what + " to " + node,
                         List.of(),
                         List.of(),
@@ -260,7 +262,7 @@ final class LabCluster implements RaftNetwork.Router {
         synchronized (this) {
             restarts++;
             network.restarted(node);
-            network.record(FaultPeriod.Family.KILL, "kill " + node, List.of(node), List.of(), begun, "it exited");
+            network.record("kill", Effect.KILLS, "kill " + node, List.of(node), List.of(), begun, "it exited");
         }
     }
 

@@ -2,6 +2,7 @@ package io.schism.maelstromcli.internal.lab;
 
 import static io.schism.maelstromcli.internal.lab.LabMessages.isRequest;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -67,7 +68,8 @@ final class LabNetwork {
     void apply(Optional<Rule> next) {
         long now = clock.getAsLong();
         rule.ifPresent(old -> record(
-                old.cut().isEmpty() ? FaultPeriod.Family.MESSAGE : FaultPeriod.Family.PARTITION,
+                old.cut().isEmpty() ? "message" : "partition",
+                old.cut().isEmpty() ? Effect.INTERCEPTS_MESSAGES : Effect.CUTS_LINKS,
                 old.name(),
                 List.of(),
                 old.cut(),
@@ -177,7 +179,8 @@ final class LabNetwork {
 
     /** Records a fault that ends now. It counts as verified if there is evidence. */
     void record(
-            FaultPeriod.Family family,
+            String family,
+            Effect effect,
             String name,
             List<String> down,
             List<List<String>> cut,
@@ -186,8 +189,9 @@ final class LabNetwork {
         long now = clock.getAsLong();
         faults.add(new FaultPeriod(
                 faults.size() + 1L,
-                family.id(),
+                family,
                 "",
+                List.of(effect),
                 name,
                 new FaultPeriod.Reach(down, down, cut),
                 new FaultPeriod.Timing(null, begun, now, null, now),

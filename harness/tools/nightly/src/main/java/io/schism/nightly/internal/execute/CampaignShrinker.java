@@ -129,7 +129,8 @@ final class CampaignShrinker {
     /** Replaces the faults that preceded a failure with those of its reproducer. Shrinking keeps the settings. */
     private void recordNeeds(String id, CampaignRun run, RunReproducer reproducer, boolean minimal) {
         List<Need> faults = reproducer.faults().stream()
-                .map(step -> Need.of(step.fault().fault(), step.fault().variant()))
+                .map(step -> Need.of(plugins.faults()
+                        .effects(step.fault().fault(), step.fault().variant())))
                 .toList();
         campaignDirectory.runs().stream()
                 .filter(run::isSameAttempt)

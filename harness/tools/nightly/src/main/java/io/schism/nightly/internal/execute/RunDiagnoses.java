@@ -120,7 +120,7 @@ final class RunDiagnoses {
         bug.ifPresent(known -> settings.keySet().retainAll(known.settingNames()));
         Needs needs = ofSchedule.orElseGet(() -> user.needs(
                 faultsBefore(time, bug).stream()
-                        .map(fault -> Need.of(fault.family(), fault.variant()))
+                        .map(fault -> Need.of(fault.effects()))
                         .toList(),
                 settings,
                 info.nodes().size(),

@@ -69,7 +69,7 @@ final class EarlierChecks {
                 any -> MatrixFile.of(matrix.plugins(), earlier).definesSameCampaign(matrix));
     }
 
-    private static ChecksIndex checksOf(CampaignDirectory earlier) {
+    private ChecksIndex checksOf(CampaignDirectory earlier) {
         List<CampaignTarget> targets = CampaignTarget.read(earlier.path());
         if (targets.isEmpty()) {
             // Of a campaign that is reduced to its runs, as in a pod, the matrix is not known either.
@@ -78,7 +78,7 @@ final class EarlierChecks {
         Map<List<String>, List<String>> obstacles = plannedObstacles(targets);
         // Not the directory itself, which would keep the runs in memory.
         List<CampaignRun> runs = CampaignDirectory.at(earlier.path()).runs();
-        return new ChecksIndex(TargetScope.sum(targets, runs, List.of()).items().stream()
+        return new ChecksIndex(TargetScope.sum(matrix.plugins().faults(), targets, runs, List.of()).items().stream()
                 .filter(item -> item.kind() == ScopeItem.Kind.CHECK && (!item.isGap() || wasPlanned(item, targets)))
                 .map(item -> keyOf(item.target(), item))
                 .distinct()
@@ -89,11 +89,11 @@ final class EarlierChecks {
     }
 
     /** Returns what has ruled out each kind of check before the first run. */
-    private static Map<List<String>, List<String>> plannedObstacles(List<CampaignTarget> targets) {
+    private Map<List<String>, List<String>> plannedObstacles(List<CampaignTarget> targets) {
         Map<List<String>, List<String>> obstacles = new HashMap<>();
         for (CampaignTarget target : targets) {
-            for (ScopeItem item :
-                    TargetScope.sum(List.of(target), List.of(), List.of()).items()) {
+            for (ScopeItem item : TargetScope.sum(matrix.plugins().faults(), List.of(target), List.of(), List.of())
+                    .items()) {
                 // A search injects its other faults itself.
                 boolean inSearchToo = item.id().equals(CheckKind.DISK_FAULTS.id());
                 for (String name : inSearchToo ? List.of(target.name(), target.exploredAs()) : List.of(target.name())) {

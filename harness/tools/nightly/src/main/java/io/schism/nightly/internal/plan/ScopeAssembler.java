@@ -50,7 +50,7 @@ public final class ScopeAssembler {
                 recorded.stream().filter(run -> !run.canary()).map(gate::assess).toList();
         List<CampaignTarget> usable =
                 targets.stream().filter(CampaignTarget::usable).toList();
-        Scope scope = TargetScope.sum(targets, runs, matrix.faults());
+        Scope scope = TargetScope.sum(matrix.plugins().faults(), targets, runs, matrix.faults());
         List<ScopeItem> unmet = usable.stream()
                 .flatMap(target -> matrix.requirements().unmet(matrix.plugins(), target, runs).stream())
                 .toList();

@@ -1,7 +1,8 @@
 package io.schism.nightly.internal.plan;
 
-import io.schism.checkers.spi.history.FaultPeriod.Family;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.result.Omission;
@@ -20,12 +21,14 @@ import java.util.stream.Stream;
 
 /** The scope of one target of a campaign: what its runs have checked, and what its plan held. Immutable. */
 final class TargetScope {
+    private final FaultCatalog catalog;
     private final CampaignTarget target;
     private final List<CampaignRun> runs;
     private final long searches;
 
     /** Selects the runs of a target among those of its campaign. */
-    private TargetScope(CampaignTarget target, List<CampaignRun> all) {
+    private TargetScope(FaultCatalog catalog, CampaignTarget target, List<CampaignRun> all) {
+        this.catalog = catalog;
         this.target = target;
         this.runs = all.stream()
                 .filter(run -> !run.canary() && run.target().equals(target.name()))
@@ -36,7 +39,8 @@ final class TargetScope {
     }
 
     /** Adds up the scopes of all targets, and of the runs on others, such as searches. */
-    static Scope sum(List<CampaignTarget> targets, List<CampaignRun> runs, List<String> namedFaults) {
+    static Scope sum(
+            FaultCatalog catalog, List<CampaignTarget> targets, List<CampaignRun> runs, List<String> namedFaults) {
         Set<String> planned = targets.stream().map(CampaignTarget::name).collect(Collectors.toSet());
         Stream<Scope> others = runs.stream()
                 .filter(run -> !run.canary() && !planned.contains(run.target()))
@@ -44,7 +48,7 @@ final class TargetScope {
         return new Scope(Stream.concat(
                         targets.stream()
                                 .filter(CampaignTarget::usable)
-                                .map(target -> new TargetScope(target, runs).scope(namedFaults)),
+                                .map(target -> new TargetScope(catalog, target, runs).scope(namedFaults)),
                         others)
                 .flatMap(scope -> scope.items().stream())
                 .toList());
@@ -79,7 +83,7 @@ final class TargetScope {
         target.leftOut().keySet().stream()
                 .map(TargetScope::family)
                 .filter(family -> !family.equals(CampaignRun.EXPLORE)
-                        && !(family.equals(Family.UPGRADE.id())
+                        && !(family.equals(FaultPeriod.UPGRADE)
                                 && target.builds().rehearses())
                         && CheckKind.withId(family).isEmpty()
                         && !Matrix.selectsAny(family, target.faults()))
@@ -183,7 +187,8 @@ final class TargetScope {
         return FaultLabel.parse(label).fault();
     }
 
-    private static Optional<CheckKind> kindOf(String label) {
-        return CheckKind.ofFamily(family(label));
+    private Optional<CheckKind> kindOf(String label) {
+        FaultLabel fault = FaultLabel.parse(label);
+        return CheckKind.of(catalog.effects(fault.fault(), fault.variant()));
     }
 }

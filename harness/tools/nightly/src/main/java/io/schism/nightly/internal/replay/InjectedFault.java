@@ -77,7 +77,7 @@ public record InjectedFault(PlannedFault planned, FaultPeriod period, List<Strin
 
     /** Returns whether it is replication lag, of which runs have plenty in the background. */
     public boolean background() {
-        return period.is(FaultPeriod.Family.LAG);
+        return period.family().equals(FaultPeriod.LAG);
     }
 
     /** Returns whether its nodes are those of its event, which no replay can choose. */

@@ -4,8 +4,8 @@ import io.schism.api.spi.environment.Placement;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Fingerprint;
@@ -262,8 +262,7 @@ public final class RecordedIncident {
     /** Returns the last crash from which a node came back shortly before the violation. */
     public Optional<InjectedFault> recentCrash() {
         return faults.stream()
-                .filter(fault ->
-                        fault.period().is(Family.KILL) || fault.period().is(Family.POWER))
+                .filter(fault -> fault.period().has(Effect.KILLS))
                 .filter(fault -> fault.period().to() <= violation
                         && violation - fault.period().to() <= maxTail)
                 .max(Comparator.comparingLong(fault -> fault.period().to()));

@@ -240,7 +240,7 @@ public final class RunReplay implements Replayer.Recording {
             PlannedFault planned = step.fault();
             difference(step, injected.get(planned.id()), obstacles.get((long) planned.id()))
                     .filter(what -> complete || injected.containsKey(planned.id()))
-                    .filter(what -> !planned.fault().equals(FaultPeriod.Family.LAG.id()))
+                    .filter(what -> !planned.fault().equals(FaultPeriod.LAG))
                     .ifPresent(what -> differences.add(new Difference(
                             "fault " + planned.id() + " (" + planned.label() + ") " + what, !step.optional())));
         }

@@ -4,6 +4,7 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.plan.FaultLabel;
@@ -448,7 +449,7 @@ public record CampaignRun(
         }
         List<Need> faults = execution.verifiedFaults().stream()
                 .map(FaultLabel::parse)
-                .map(label -> Need.of(label.fault(), label.variant()))
+                .map(label -> Need.of(StoredEffects.byName(label.fault(), label.variant())))
                 .toList();
         return Diagnosis.of(failure.anomaly(), Optional.empty(), "", new Needs(faults, Map.of(), false));
     }

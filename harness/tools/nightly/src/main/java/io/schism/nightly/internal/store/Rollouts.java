@@ -3,7 +3,6 @@ package io.schism.nightly.internal.store;
 import io.schism.base.spi.text.VersionOrder;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.history.FaultPeriod.Family;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +29,8 @@ public final class Rollouts {
         Map<String, Double> metrics = new HashMap<>();
         String current = initial;
         List<FaultPeriod> rollouts = faults.stream()
-                .filter(fault -> fault.is(Family.UPGRADE) && fault.variant().equals("rolling"))
+                .filter(fault -> fault.family().equals(FaultPeriod.UPGRADE)
+                        && fault.variant().equals("rolling"))
                 .sorted(Comparator.comparingLong(FaultPeriod::start))
                 .toList();
         for (FaultPeriod rollout : rollouts) {
@@ -49,7 +49,7 @@ public final class Rollouts {
             }
         }
         availability.faults().stream()
-                .filter(each -> each.fault().family().equals(Family.UPGRADE.id()))
+                .filter(each -> each.fault().family().equals(FaultPeriod.UPGRADE))
                 .flatMap(each -> Stream.ofNullable(each.downtimeMs()))
                 .forEach(millis -> metrics.merge(OUTAGE, millis, Math::max));
         return metrics;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -110,6 +111,7 @@ class RunDiagnosesTest {
                 from,
                 family,
                 "",
+                StoredEffects.byName(family, ""),
                 family,
                 new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
                 new FaultPeriod.Timing(from, from, to, null, 100),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.spi.system.UpgradePaths.RejectedFlag;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -158,6 +159,7 @@ class RehearsalTest {
                 id,
                 "upgrade",
                 "rolling",
+                StoredEffects.byName("upgrade", "rolling"),
                 "",
                 new FaultPeriod.Reach(List.of(), List.of(), List.of()),
                 new FaultPeriod.Timing(id, id, id, null, id),
