@@ -111,14 +111,14 @@ final class ReplayCommand extends Subcommand {
         ReplaySeries replays =
                 new ReplaySeries(recording, binary, against, once ? Optional.empty() : Optional.of(times), progress);
         try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
-            ReplaySeries.Result result = replays.run();
+            ReplaySeries.Output output = replays.run();
             if (json) {
-                printDocument(StoredJson.line(result.json()));
+                printDocument(StoredJson.line(output.json()));
             } else {
-                result.lines().forEach(out()::println);
+                output.lines().forEach(out()::println);
             }
             out().flush();
-            return ExitCode.of(result.verdict()).number();
+            return ExitCode.of(output.result().verdict()).number();
         }
     }
 

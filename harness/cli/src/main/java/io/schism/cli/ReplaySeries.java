@@ -1,24 +1,29 @@
 package io.schism.cli;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.InputException;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.Replayer.Recording;
 import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.core.spi.run.Tally;
 import io.schism.core.spi.run.TrialRunner;
 import io.schism.core.spi.run.TrialSeries;
 import io.schism.results.spi.report.SideBySideCard;
-import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.TestTarget;
+import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -40,9 +45,11 @@ final class ReplaySeries {
     private final Optional<TrialSeries<Trial>> old;
     private final int times;
     private final boolean untilFailure;
+    private final List<Finding> findings = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
 
-    /** The outcome of all replays, as lines for the console and as the members of a JSON object. */
-    record Result(Verdict verdict, List<String> lines, Map<String, Object> json) {}
+    /** The result of all replays, with the lines for the console and the members of a JSON object. */
+    record Output(Result result, List<String> lines, Map<String, Object> json) {}
 
     /**
      * Prepares the replays.
@@ -109,10 +116,10 @@ final class ReplaySeries {
      *
      * @throws UsageException if a binary, a setting or an option is rejected
      */
-    Result run() {
+    Output run() {
         if (against.isPresent() && recording.showsDifference()) {
-            Assessment.Result outcome = compareResponses().orElseThrow();
-            return new Result(outcome.verdict(), lines(Optional.empty(), outcome), json(Optional.empty(), outcome));
+            Result outcome = compareResponses().orElseThrow();
+            return new Output(outcome, lines(Optional.empty(), outcome), json(Optional.empty(), outcome));
         }
         TrialSeries.alternate(
                 Stream.concat(old.stream(), Stream.of(tested)).toList(),
@@ -121,55 +128,72 @@ final class ReplaySeries {
         // Show a violation, preferably the recorded one, or else what kept the replays from a conclusion.
         Optional<Trial> shown = tested.trials().stream()
                 .filter(trial -> trial.verdict() == Verdict.INVALID
-                        || trial.finding() != Finding.INCONCLUSIVE
+                        || trial.finding() != Replayer.Finding.INCONCLUSIVE
                         || shortfall(tested).isPresent())
-                .max(Comparator.comparing(Trial::verdict).thenComparing(trial -> trial.finding() == Finding.FAILED));
-        Assessment.Result outcome = shown.filter(trial -> trial.verdict() == Verdict.INVALID)
-                .map(trial -> new Assessment.Result(Verdict.INVALID, trial.reason()))
-                .or(() -> shortfall(tested).map(reason -> new Assessment.Result(Verdict.UNKNOWN, reason)))
-                .or(() -> old.map(this::compare))
-                .orElseGet(() -> new Assessment.Result(
-                        shown.orElseThrow().verdict(), shown.orElseThrow().reason()));
+                .max(Comparator.comparing(Trial::verdict)
+                        .thenComparing(trial -> trial.finding() == Replayer.Finding.FAILED));
+        shown.filter(trial -> trial.verdict() == Verdict.INVALID)
+                .map(Trial::reason)
+                .ifPresent(this::addFinding);
+        shortfall(tested).map(Problem::shortfall).ifPresent(problems::add);
+        if (findings.isEmpty() && problems.isEmpty()) {
+            old.ifPresentOrElse(
+                    this::compare,
+                    () -> shown.filter(trial -> trial.verdict() == Verdict.UNKNOWN)
+                            .ifPresent(trial -> problems.add(Problem.shortfall(trial.reason()))));
+        }
+        Result outcome = Judge.of(
+                findings,
+                problems,
+                old.isPresent()
+                        ? "only the old build fails"
+                        : shown.map(Trial::reason).orElse(""));
         Optional<Trial> control = old.isEmpty() && tested.tally().failed() > 0 && !trials.stopped()
                 ? recording.playControl(binary)
                 : Optional.empty();
         List<String> lines = lines(shown, outcome);
         control.ifPresent(trial -> lines.add("control " + trial.describe()));
         if (control.filter(trial -> trial.verdict() == Verdict.INVALID).isPresent()) {
-            outcome = new Assessment.Result(
-                    Verdict.INVALID,
-                    "the control run has a violation too, so this replay does not show the bug's cause");
-            lines.addAll(List.of("", "INVALID  " + outcome.reason()));
+            addFinding("the control run has a violation too, so this replay does not show the bug's cause");
+            outcome = Judge.of(findings, problems, "");
+            lines.addAll(List.of("", headline(outcome)));
         }
         Map<String, Object> json = json(shown, outcome);
         control.ifPresent(trial -> json.put("control", trial.verdict()));
-        return new Result(outcome.verdict(), lines, json);
+        return new Output(outcome, lines, json);
     }
 
-    /** Assesses a new build that had no violation, or only accepted ones. */
-    private Assessment.Result compare(TrialSeries<Trial> before) {
+    /** Adds a finding that leads the earlier ones. A trial reports only the sentence of its own. */
+    private void addFinding(String message) {
+        String system = recording.system();
+        TestTarget target = new TestTarget(system, system, system, recording.lockStep());
+        Failure failure = new Failure("replay", Anomaly.UNSPECIFIED, "", 1, message);
+        findings.addFirst(Finding.of("", target, Status.NEW, "", List.of(failure), false));
+    }
+
+    /** Records why a new build that had no violation, or only accepted ones, is not proven to fix the old one. */
+    private void compare(TrialSeries<Trial> before) {
         if (tested.tally().failed() > 0) {
-            return new Assessment.Result(
-                    Verdict.INVALID, "the new build still has the failure, although the baseline accepts it");
+            addFinding("the new build still has the failure, although the baseline accepts it");
+        } else if (!isComplete(before.tally())) {
+            problems.add(
+                    Problem.shortfall("on the old build, " + shortfall(before).orElseThrow()));
+        } else if (before.tally().failed() == 0) {
+            compareResponses().map(Result::findings).ifPresent(findings::addAll);
+            problems.add(
+                    Problem.shortfall(
+                            "the old build did not fail either, so no fix is proven; to prove one, pass a build that has the bug to --against"));
+        } else if (statusIfReverted(before) != Status.NEW) {
+            problems.add(Problem.shortfall(
+                    "the old build failed so rarely that the new one may have passed by chance; increase --repeat"));
         }
-        Optional<String> doubt = shortfall(before).map(reason -> "on the old build, " + reason);
-        if (doubt.isEmpty() && before.tally().failed() == 0) {
-            Optional<Assessment.Result> differing =
-                    compareResponses().filter(responses -> responses.verdict() == Verdict.INVALID);
-            if (differing.isPresent()) {
-                return differing.get();
-            }
-            doubt = Optional.of(
-                    "the old build did not fail either, so no fix is proven; to prove one, pass a build that has the bug to --against");
-        } else if (doubt.isEmpty() && statusIfReverted(before) != Status.NEW) {
-            doubt = Optional.of(
-                    "the old build failed so rarely that the new one may have passed by chance; increase --repeat");
-        }
-        return doubt.map(reason -> new Assessment.Result(Verdict.UNKNOWN, reason))
-                .orElse(new Assessment.Result(Verdict.VALID, "only the old build fails"));
     }
 
-    private Optional<Assessment.Result> compareResponses() {
+    private static String headline(Result result) {
+        return result.verdict().name() + "  " + result.reason();
+    }
+
+    private Optional<Result> compareResponses() {
         return against.flatMap(reference -> recording.compareResponses(binary, reference));
     }
 
@@ -194,7 +218,7 @@ final class ReplaySeries {
                 && statusIfReverted(before) == Status.UNDECIDED;
     }
 
-    private List<String> lines(Optional<Trial> shown, Assessment.Result outcome) {
+    private List<String> lines(Optional<Trial> shown, Result outcome) {
         List<String> lines = new ArrayList<>();
         if (old.isEmpty() || outcome.verdict() == Verdict.INVALID) {
             shown.ifPresent(trial -> lines.addAll(trial.summary()));
@@ -202,7 +226,7 @@ final class ReplaySeries {
         against.filter(program -> !trials.stopped()).ifPresent(program -> lines.addAll(sideBySide(program)));
         if (old.isPresent() || times > 1 || shown.isEmpty()) {
             lines.add("");
-            lines.add(outcome.verdict().id().toUpperCase(Locale.ROOT) + "  " + outcome.reason());
+            lines.add(headline(outcome));
             if (against.isEmpty() || !recording.showsDifference()) {
                 lines.add(old.map(before -> "old " + rate(before) + ", new " + rate(tested))
                         .orElse(rate(tested) + " failed"));
@@ -227,7 +251,7 @@ final class ReplaySeries {
         return lines;
     }
 
-    private Map<String, Object> json(Optional<Trial> shown, Assessment.Result outcome) {
+    private Map<String, Object> json(Optional<Trial> shown, Result outcome) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("verdict", outcome.verdict());
         json.put("reason", outcome.reason());

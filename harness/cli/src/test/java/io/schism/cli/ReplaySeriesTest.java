@@ -36,10 +36,10 @@ class ReplaySeriesTest {
             FFPF    | PPPF    | 3 | INVALID | old 3 of 4, new 1 of 4
             """)
     void provesAFixOnlyWithEnoughConclusiveRuns(String old, String fixed, int times, Verdict verdict, String line) {
-        ReplaySeries.Result result = replay(fixed, Optional.of(old), times);
+        ReplaySeries.Output output = replay(fixed, Optional.of(old), times);
 
-        assertThat(result.verdict()).isEqualTo(verdict);
-        assertThat(result.lines()).endsWith(line);
+        assertThat(output.result().verdict()).isEqualTo(verdict);
+        assertThat(output.lines()).endsWith(line);
         assertThat(played).hasSize(old.length() + fixed.length()).startsWith(old, fixed, old, fixed);
     }
 
@@ -60,34 +60,34 @@ class ReplaySeriesTest {
         "III, UNKNOWN, 0 of 0 failed"
     })
     void attemptsAKnownBugUntilItFailsAndThenPlaysItsControl(String trials, Verdict verdict, String lastLine) {
-        ReplaySeries.Result result = new ReplaySeries(
+        ReplaySeries.Output output = new ReplaySeries(
                         new Scripted(), Optional.of(trials), Optional.empty(), Optional.empty(), line -> {})
                 .run();
 
-        assertThat(result.verdict()).isEqualTo(verdict);
-        assertThat(result.lines()).endsWith(lastLine);
+        assertThat(output.result().verdict()).isEqualTo(verdict);
+        assertThat(output.lines()).endsWith(lastLine);
         assertThat(played).hasSize(trials.length());
     }
 
     @Test
     void doesNotProveTheFixOfAFailureThatStaysRare() {
-        ReplaySeries.Result result = replay("P".repeat(30), Optional.of("FFF" + "P".repeat(27)), 5);
+        ReplaySeries.Output output = replay("P".repeat(30), Optional.of("FFF" + "P".repeat(27)), 5);
 
-        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.lines()).endsWith("old 3 of 30, new 0 of 30");
+        assertThat(output.result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(output.lines()).endsWith("old 3 of 30, new 0 of 30");
     }
 
     @Test
     void doesNotConfirmABugWhoseControlFailsToo() {
         control = Scripted.trial(Finding.FAILED, Verdict.INVALID);
 
-        ReplaySeries.Result result = replay("F", Optional.empty(), 1);
+        ReplaySeries.Output output = replay("F", Optional.empty(), 1);
 
-        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.json()).containsEntry("failed", 1).containsEntry("control", Verdict.INVALID);
+        assertThat(output.result().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(output.json()).containsEntry("failed", 1).containsEntry("control", Verdict.INVALID);
     }
 
-    private ReplaySeries.Result replay(String binary, Optional<String> against, int times) {
+    private ReplaySeries.Output replay(String binary, Optional<String> against, int times) {
         return new ReplaySeries(new Scripted(), Optional.of(binary), against, Optional.of(times), line -> {}).run();
     }
 

@@ -226,11 +226,11 @@ public final class Explorer {
                 throw new UsageException(
                         schedule + " is a schedule of " + steps.system() + ", not of " + system.name());
             }
-            ScheduleReplay.Result result = new ScheduleReplay(target(), steps).execute();
-            List<String> old = result.outcome().verdict().accepted().stream()
+            ScheduleReplay.Outcome result = new ScheduleReplay(target(), steps).execute();
+            List<String> old = result.run().verdict().accepted().stream()
                     .map(Decision::describe)
                     .toList();
-            return requireValid(result.outcome(), old, "", result.story(), result.also(), Optional.of(schedule));
+            return requireValid(result.run(), old, "", result.story(), result.also(), Optional.of(schedule));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

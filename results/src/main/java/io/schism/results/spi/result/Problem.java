@@ -41,6 +41,11 @@ public record Problem(Kind kind, String reason, Optional<String> after) {
         this(kind, reason, Optional.empty());
     }
 
+    /** Returns a {@link Kind#SHORTFALL}. */
+    public static Problem shortfall(String reason) {
+        return new Problem(Kind.SHORTFALL, reason);
+    }
+
     /** Returns the reason, labeled with its kind. */
     public String describe() {
         return kind == Kind.SHORTFALL ? reason : kind.id() + ": " + reason;

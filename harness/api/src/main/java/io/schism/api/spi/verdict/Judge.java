@@ -74,6 +74,13 @@ public final class Judge {
         return withScope(assess(observed, findings, Optional.empty()).verdict(), summary, findings, observed, scope);
     }
 
+    /** Judges what has no scope. The reason is the worst rejected finding, or else the first problem, or the default. */
+    public static Result of(List<Finding> findings, List<Problem> problems, String ifValid) {
+        Optional<String> reason =
+                firstRejected(findings).or(() -> problems.stream().findFirst().map(Problem::reason));
+        return of(findings, problems, Scope.EMPTY, reason.orElse(ifValid));
+    }
+
     /**
      * Judges advice, whose verdict comes from the user's requirements and not from its findings. The scope can still
      * make it unknown.

@@ -11,12 +11,12 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
@@ -203,7 +203,7 @@ public interface Replayer {
          *
          * @return empty unless it is played in lock-step
          */
-        default Optional<Assessment.Result> compareResponses(Optional<String> binary, String against) {
+        default Optional<Result> compareResponses(Optional<String> binary, String against) {
             return Optional.empty();
         }
 

@@ -20,6 +20,7 @@ import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -127,8 +128,8 @@ public final class ScheduleReplayer implements Replayer {
                     options.runs(),
                     options.commandLine());
             try {
-                ScheduleReplay.Result result = new ScheduleReplay(target, schedule).execute();
-                RunStore.open(result.outcome().directory())
+                ScheduleReplay.Outcome result = new ScheduleReplay(target, schedule).execute();
+                RunStore.open(result.run().directory())
                         .writeTest(test.without(TestKey.NODES, TestKey.NEEDS)
                                 .overriddenBy(schedule.toTest())
                                 .overriddenBy(options.overrides())
@@ -153,7 +154,7 @@ public final class ScheduleReplayer implements Replayer {
         }
 
         @Override
-        public Optional<Assessment.Result> compareResponses(Optional<String> binary, String against) {
+        public Optional<Result> compareResponses(Optional<String> binary, String against) {
             DatabaseProvider system = options.plugins().system(schedule.system());
             LockStepCommand.requireLockStep(options.plugins(), system);
             return Optional.of(new ScheduleComparison(LockStep.require(system), schedule, options.settings())
@@ -164,8 +165,8 @@ public final class ScheduleReplayer implements Replayer {
         @Override
         public void stop() {}
 
-        private Trial trial(ScheduleReplay.Result result) {
-            RunOutcome outcome = result.outcome();
+        private Trial trial(ScheduleReplay.Outcome result) {
+            RunOutcome outcome = result.run();
             Map<String, Object> details = new LinkedHashMap<>();
             details.put(
                     "steps",
@@ -189,8 +190,8 @@ public final class ScheduleReplayer implements Replayer {
         }
 
         /** A fixed build must react differently, so it has met the bug's condition if it took every step. */
-        private Finding finding(ScheduleReplay.Result result) {
-            RunVerdict checked = result.outcome().verdict();
+        private Finding finding(ScheduleReplay.Outcome result) {
+            RunVerdict checked = result.run().verdict();
             // A baseline that accepts the failure decides the verdict, but does not fix the bug.
             Stream<Failure> failures = checked.decisions().stream()
                     .flatMap(decision ->
@@ -213,13 +214,13 @@ public final class ScheduleReplayer implements Replayer {
                     .orElse(true);
         }
 
-        private static List<String> summary(ScheduleReplay.Result result) {
+        private static List<String> summary(ScheduleReplay.Outcome result) {
             StringWriter text = new StringWriter();
             LockStepOutput output = new LockStepOutput(new PrintWriter(text));
-            output.headline(result.outcome(), "", result.story());
+            output.headline(result.run(), "", result.story());
             if (result.story().isPresent()) {
                 result.also().ifPresent(violation -> output.row("also", violation));
-                String version = result.outcome().record().info().softwareVersion();
+                String version = result.run().record().info().softwareVersion();
                 result.bug()
                         .ifPresent(bug -> output.row("known", bug.withCaveat(bug.id(), version) + ": " + bug.reason()));
             } else if (result.episode().isPresent()) {
@@ -228,8 +229,7 @@ public final class ScheduleReplayer implements Replayer {
             }
             result.divergence().ifPresent(divergence -> output.row("differs", divergence.description()));
             output.command(
-                    "report",
-                    result.outcome().directory().resolve("report.html").toString());
+                    "report", result.run().directory().resolve("report.html").toString());
             return text.toString().lines().toList();
         }
     }

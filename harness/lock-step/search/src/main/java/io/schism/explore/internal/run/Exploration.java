@@ -1,5 +1,6 @@
 package io.schism.explore.internal.run;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
 import io.schism.base.InputException;
@@ -7,7 +8,6 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.Verdict;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -30,9 +30,15 @@ import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.comparison.SearchTally;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem.Kind;
 import io.schism.results.spi.store.RunLock;
+import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
@@ -47,6 +53,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +67,7 @@ public final class Exploration {
     private final SearchProgress progress;
 
     /** Why a search that was to accept old failures had no reference, without which it cannot check logs. */
-    private Optional<String> missingReference = Optional.empty();
+    private Optional<Problem> missingReference = Optional.empty();
 
     private Optional<String> sought = Optional.empty();
     private boolean seeksOld;
@@ -165,7 +172,7 @@ public final class Exploration {
                     pool, compared, run, progress, options.timeLimit().plus(options.shrinkLimit()));
             FailureSearch failures =
                     new FailureSearch(target, options, pool, run, progress, inconclusive, sought, scope);
-            Optional<String> problem = Optional.empty();
+            Optional<Problem> problem = Optional.empty();
             // Closing the pool frees the nodes' memory, which concluding may need.
             try (pool;
                     reference) {
@@ -184,7 +191,8 @@ public final class Exploration {
                 scope.inspectDisks(pool);
             } catch (IOException | InputException | OutOfMemoryError e) {
                 // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
-                problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
+                problem = Optional.of(
+                        new Problem(Problem.Kind.HARNESS, Heap.exhaustion(e).orElse(String.valueOf(e.getMessage()))));
                 if (e instanceof InputException mistake
                         && target.application().isPresent()
                         && failures.found().isEmpty()) {
@@ -307,13 +315,13 @@ public final class Exploration {
         } catch (InputException missing) {
             progress.log("every failure counts as new, because " + missing.getMessage());
             if (options.reference().acceptsOld()) {
-                missingReference = Optional.ofNullable(missing.getMessage());
+                missingReference = Optional.ofNullable(missing.getMessage()).map(Problem::shortfall);
             }
             return null;
         }
     }
 
-    private RunOutcome conclude(LockStepRun run, FailureSearch failures, SearchScope scope, Optional<String> problem)
+    private RunOutcome conclude(LockStepRun run, FailureSearch failures, SearchScope scope, Optional<Problem> problem)
             throws IOException {
         List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
         notes.addAll(target.deviations());
@@ -323,7 +331,7 @@ public final class Exploration {
                 failures.reproducer().flatMap(saved -> failures.change()).flatMap(ChangeAnalysis::unexpectedDifference);
         run.declare(found.isPresent() || unexpected.isPresent() ? scope.untilFailure() : scope.whole());
         if (found.isPresent()) {
-            problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
+            problem.ifPresent(error -> notes.add("the failure was not examined to the end: " + error.reason()));
             return concludeWithFailure(run, found.get(), failures.alsoOnReference(), notes);
         }
         Optional<FailureListing> withOld = failures.listing()
@@ -382,57 +390,60 @@ public final class Exploration {
                 _ -> failure.comparison());
     }
 
+    /** Judges all episodes, of which the run holds only one, and returns that as a part of the run's checks. */
     private CheckResult resultOfAllEpisodes(
-            FailureSearch failures, SearchScope scope, Optional<String> problem, boolean hasOld) {
+            FailureSearch failures, SearchScope scope, Optional<Problem> problem, boolean hasOld) {
         SearchStatistics statistics = failures.statistics();
-        SearchTotals totals = statistics.totals();
-        Map<String, Long> accepted = statistics.accepted();
-        Optional<String> undecided = failures.listing().flatMap(FailureListing::doubt);
-        Optional<String> error = problem.or(() -> missingReference)
-                .or(() -> failures.unconfirmed().stream().findFirst());
-        Optional<String> gap = failures.inconclusive()
+        Optional<Problem> error = problem.or(() -> missingReference)
+                .or(() -> failures.unconfirmed().stream().findFirst().map(Problem::shortfall));
+        Optional<Problem> gap = gapOf(failures);
+        List<Problem> problems = Stream.concat(error.stream(), gap.stream()).toList();
+        List<Finding> undecided = failures.listing()
+                .map(listing -> listing.comparison().undecided())
+                .orElse(List.of());
+        Result result = Judge.of(
+                undecided,
+                problems,
+                Scope.EMPTY,
+                error.map(Problem::reason)
+                        .or(() -> failures.listing().flatMap(FailureListing::doubt))
+                        .or(() -> gap.map(Problem::reason))
+                        .orElseGet(() -> summarize(statistics, hasOld)));
+
+        // Other searches of a campaign can make up for this and for too few episodes, but for nothing else.
+        List<String> obstacles =
+                problems.isEmpty() && !undecided.isEmpty() ? List.of(ReferenceComparison.UNDECIDED_FAILURE) : List.of();
+        return CheckResult.of(SearchTally.NAME, result.verdict(), result.reason(), Details.of(statistics))
+                .withDetails(new SearchTally(statistics.accepted(), Optional.of(scope.sufficiency())))
+                .withDetails(new Assessment.Obstacles(obstacles));
+    }
+
+    /** Returns the first reason why the episodes cannot rule out a failure. */
+    private Optional<Problem> gapOf(FailureSearch failures) {
+        return failures.inconclusive()
                 .doubt()
                 .or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
                 .or(() -> sought.map(
                         guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
-                .or(() -> progress.stopped()
-                        ? Optional.of("the search was stopped before its time limit")
-                        : Optional.empty());
-        Optional<String> doubt = error.or(() -> undecided).or(() -> gap);
-        // Other searches of a campaign can make up for this and for too few episodes, but for nothing else.
-        List<String> obstacles = new ArrayList<>();
-        if (error.isEmpty() && gap.isEmpty()) {
-            undecided.ifPresent(reason -> obstacles.add(ReferenceComparison.UNDECIDED_FAILURE));
-        }
-        InconclusiveEpisodes.Summary inconclusive = statistics.inconclusive();
+                .map(Problem::shortfall)
+                .or(() -> Optional.of(new Problem(Problem.Kind.STOPPED, "the search was stopped before its time limit"))
+                        .filter(_ -> progress.stopped()));
+    }
+
+    private String summarize(SearchStatistics statistics, boolean hasOld) {
+        SearchTotals totals = statistics.totals();
+        long inconclusive = statistics.inconclusive().episodes();
         boolean isApplication = target.application().isPresent();
-        String summary = "no " + (accepted.isEmpty() && (!hasOld || isApplication) ? "" : "new ") + "violation "
+        return "no " + (statistics.accepted().isEmpty() && (!hasOld || isApplication) ? "" : "new ") + "violation "
                 + (isApplication ? "by the application " : "") + "in "
                 + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "
                 + Formats.count(totals.elections(), "election")
-                + (inconclusive.episodes() == 0
+                + (inconclusive == 0
                         ? ""
-                        : "; " + Formats.count(inconclusive.episodes(), "episode")
-                                + " could not be checked to the end");
-        return CheckResult.of(
-                "search",
-                doubt.isPresent() ? Verdict.UNKNOWN : Verdict.VALID,
-                doubt.orElse(summary),
-                new Details(
-                        totals.episodes(),
-                        totals.steps(),
-                        totals.elections(),
-                        totals.operations(),
-                        totals.steps(StepKind.CRASH, StepKind.POWER),
-                        Tolerance.byId(totals.tolerated()),
-                        inconclusive,
-                        totals.cases(),
-                        accepted,
-                        scope.sufficiency(),
-                        obstacles));
+                        : "; " + Formats.count(inconclusive, "episode") + " could not be checked to the end");
     }
 
-    /** The details of the result {@code search}. */
+    /** The statistics in the part {@value SearchTally#NAME}. */
     private record Details(
             long episodes,
             long steps,
@@ -441,8 +452,18 @@ public final class Exploration {
             long restarts,
             Map<String, Long> tolerated,
             InconclusiveEpisodes.Summary inconclusive,
-            Map<String, Long> cases,
-            Map<String, Long> accepted,
-            double sufficiency,
-            List<String> obstacles) {}
+            Map<String, Long> cases) {
+        static Details of(SearchStatistics statistics) {
+            SearchTotals totals = statistics.totals();
+            return new Details(
+                    totals.episodes(),
+                    totals.steps(),
+                    totals.elections(),
+                    totals.operations(),
+                    totals.steps(StepKind.CRASH, StepKind.POWER),
+                    Tolerance.byId(totals.tolerated()),
+                    statistics.inconclusive(),
+                    totals.cases());
+        }
+    }
 }

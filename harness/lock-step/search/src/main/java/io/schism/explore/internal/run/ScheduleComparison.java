@@ -1,11 +1,11 @@
 package io.schism.explore.internal.run;
 
-import io.schism.checkers.Verdict;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.explore.internal.compare.EpisodeComparison;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.compare.ResponseFindings;
-import io.schism.explore.internal.compare.ResponseFindings.Finding;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
@@ -15,7 +15,12 @@ import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.comparison.SideBySide.StepRow;
-import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.TestTarget;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,8 +87,8 @@ public final class ScheduleComparison {
         return schedule.shows().filter(ResponseGate::isAboutResponse).isPresent();
     }
 
-    /** Returns the verdict that a search would reach on the responses in these steps, which it does not shrink. */
-    public Assessment.Result compareResponses(Optional<String> build, Optional<String> reference, Baseline baseline) {
+    /** Judges the responses in these steps as a search would, but does not shrink them. */
+    public Result compareResponses(Optional<String> build, Optional<String> reference, Baseline baseline) {
         try (EpisodePool pool = new EpisodePool(system, build, 1);
                 Reference other = new Reference(system, reference, shape.settings(), Map.of())) {
             open(pool);
@@ -93,17 +98,16 @@ public final class ScheduleComparison {
             EpisodeComparison builds = EpisodeComparison.of(episode, other);
             ResponseGate gate = ResponseGate.of(baseline, pool.describe(shape.settings()), other, false);
             ResponseFindings responses = new ResponseFindings(pool, other, new AtomicInteger()::incrementAndGet);
-            for (Finding finding : responses.add(episode, builds, () -> true)) {
+            for (ResponseFindings.Finding finding : responses.add(episode, builds, () -> true)) {
                 responses.decide(finding, () -> false, () -> true);
                 if (finding.confirmed() && gate.rejects(finding)) {
-                    return new Assessment.Result(
-                            Verdict.INVALID,
-                            ResponseGate.hitOf(finding).failure().message());
+                    return Judge.of(
+                            List.of(findingOf(ResponseGate.hitOf(finding).failure())), List.of(), "");
                 }
             }
             List<Occurrence> onReference = other.violationsIn(episode);
-            List<String> listed = responses.findings(Finding::confirmed).stream()
-                    .map(Finding::kind)
+            List<String> listed = responses.findings(ResponseFindings.Finding::confirmed).stream()
+                    .map(ResponseFindings.Finding::kind)
                     .toList();
             boolean complete = episode.lines().size() >= schedule.lines().size()
                     && builds.responses().isComplete();
@@ -121,10 +125,17 @@ public final class ScheduleComparison {
                     ? "the builds respond alike"
                     : (gate.closed() ? "the baseline accepts that " : "between these releases, ")
                             + String.join(", and ", listed);
-            return new Assessment.Result(doubt.isPresent() ? Verdict.UNKNOWN : Verdict.VALID, doubt.orElse(reason));
+            return Judge.of(List.of(), doubt.map(Problem::shortfall).stream().toList(), reason);
         } catch (IOException e) {
-            return new Assessment.Result(Verdict.UNKNOWN, "the builds cannot be compared: " + e.getMessage());
+            Problem failed = new Problem(Problem.Kind.HARNESS, "the builds cannot be compared: " + e.getMessage());
+            return Judge.of(List.of(), List.of(failed), "");
         }
+    }
+
+    private Finding findingOf(Failure difference) {
+        TestTarget target = new TestTarget(schedule.system(), schedule.system(), schedule.system(), true);
+        return Finding.of(
+                Fingerprint.of(target.name(), difference), target, Status.NEW, "", List.of(difference), false);
     }
 
     private void open(EpisodePool pool) throws IOException {

@@ -2,6 +2,7 @@ package io.schism.explore.internal.run;
 
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
@@ -26,6 +27,8 @@ import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.lockstep.spi.schedule.ScheduleFile.Line;
 import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.run.RecordedCall;
@@ -63,7 +66,7 @@ public final class ScheduleReplay {
     public record Divergence(int step, String description) {}
 
     /**
-     * The result of a replay.
+     * The run of a replay, and how it compares with the recording.
      *
      * @param episode empty if the harness failed
      * @param divergence where that episode differed
@@ -72,9 +75,8 @@ public final class ScheduleReplay {
      * @param bug the known bug that matches the latter; empty for a custom build, in which a new bug can look the
      *     same
      */
-    public record Result(
-            RunOutcome outcome,
-
+    public record Outcome(
+            RunOutcome run,
             Optional<Episode> episode,
             Optional<Divergence> divergence,
             Optional<FailureStory> story,
@@ -110,7 +112,7 @@ public final class ScheduleReplay {
      *
      * @throws UsageException if the system rejects the settings; nothing has been created then
      */
-    public Result execute() throws IOException {
+    public Outcome execute() throws IOException {
         ClusterShape recorded = schedule.shape();
         Map<String, String> settings = target.over(recorded.settings());
         ClusterShape shape = recorded.withSettings(settings);
@@ -120,7 +122,7 @@ public final class ScheduleReplay {
             LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
             try (RunLock lock = RunLock.hold(run.path())) {
                 Optional<Played> played = Optional.empty();
-                Optional<String> problem = Optional.empty();
+                Optional<Problem> problem = Optional.empty();
                 List<Occurrence> old = new ArrayList<>(schedule.old());
                 try {
                     pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
@@ -128,7 +130,7 @@ public final class ScheduleReplay {
                     run.declare(scopeOf(pool, servers));
                     old.addAll(ofLibrary(pool, played.get().episode()));
                 } catch (IOException e) {
-                    problem = Optional.of(String.valueOf(e.getMessage()));
+                    problem = Optional.of(new Problem(Problem.Kind.HARNESS, String.valueOf(e.getMessage())));
                 }
                 return conclude(run, played, old, problem);
             }
@@ -189,7 +191,7 @@ public final class ScheduleReplay {
                         + reaction + "\"");
     }
 
-    private Result conclude(LockStepRun run, Optional<Played> played, List<Occurrence> old, Optional<String> problem)
+    private Outcome conclude(LockStepRun run, Optional<Played> played, List<Occurrence> old, Optional<Problem> problem)
             throws IOException {
 
         Optional<Episode> episode = played.map(Played::episode);
@@ -202,22 +204,12 @@ public final class ScheduleReplay {
         String substituted = schedule.substitutions().stream()
                 .map(step -> "; " + describe(step))
                 .collect(Collectors.joining());
-        CheckResult recording = problem.or(() -> episode.flatMap(Episode::stuck).map(Episode.Stuck::describe))
-                .or(() -> played.flatMap(Played::skipped).map(found -> "the replay diverged: " + found.description()))
-                .or(
-                        () -> episode.filter(shown -> divergence.isPresent() && rejectsAllCommands(shown.history()))
-                                .map(
-                                        shown ->
-                                                "the replay diverged, and no command succeeded; if their encoding has changed, record the schedule again"))
-                .or(() -> schedule.essentialSubstitution()
-                        .map(step -> "the recording depends on a step that Schism lacks: " + describe(step)
-                                + "; replace that step in the file if the rest is enough"))
-                .or(() -> Optional.of(
-                                "the schedule shows a response that differs between two builds; name the reference with --against")
-                        .filter(_ -> ScheduleComparison.showsDifference(schedule)))
-                .map(reason -> CheckResult.unknown("recording", reason))
-                .orElseGet(() -> CheckResult.valid(
-                        "recording", Formats.count(schedule.lines().size(), "step") + applied + substituted));
+        Result fidelity = Judge.of(
+                List.of(),
+                problem.or(() -> shortfallOf(played).map(Problem::shortfall)).stream()
+                        .toList(),
+                Formats.count(schedule.lines().size(), "step") + applied + substituted);
+        CheckResult recording = CheckResult.of("recording", fidelity.verdict(), fidelity.reason(), Map.of());
         parts.add(recording);
         CheckResult result = CheckResult.compose("replay", parts);
         if (result.verdict() == Verdict.VALID) {
@@ -246,7 +238,26 @@ public final class ScheduleReplay {
         Optional<FailureStory> lead = episode.flatMap(shown -> FailureStory.ofLead(shown, outcome.verdict()));
         Optional<String> also = failure.map(hit -> FailureStory.of(hit).violation())
                 .filter(own -> !own.equals(lead.orElseThrow().violation()));
-        return new Result(outcome, episode, divergence, lead, also, bug);
+        return new Outcome(outcome, episode, divergence, lead, also, bug);
+    }
+
+    /** Returns why an episode has not tested what the schedule has recorded. */
+    private Optional<String> shortfallOf(Optional<Played> played) {
+        return played.flatMap(done -> done.episode.stuck())
+                .map(Episode.Stuck::describe)
+                .or(() -> played.flatMap(Played::skipped).map(found -> "the replay diverged: " + found.description()))
+                .or(
+                        () -> played.filter(done ->
+                                        done.divergence.isPresent() && rejectsAllCommands(done.episode.history()))
+                                .map(
+                                        _ ->
+                                                "the replay diverged, and no command succeeded; if their encoding has changed, record the schedule again"))
+                .or(() -> schedule.essentialSubstitution()
+                        .map(step -> "the recording depends on a step that Schism lacks: " + describe(step)
+                                + "; replace that step in the file if the rest is enough"))
+                .or(() -> Optional.of(
+                                "the schedule shows a response that differs between two builds; name the reference with --against")
+                        .filter(_ -> ScheduleComparison.showsDifference(schedule)));
     }
 
     private String describe(ScheduleFile.Substitution step) {

@@ -129,7 +129,7 @@ class SearchScopeTest {
                 .toList();
         ScheduleFile schedule =
                 new ScheduleFile("toy", new ClusterShape(1, 0, true, Map.of()), lines, List.of(), Optional.empty());
-        return new ScheduleReplay(target(flaw), schedule).execute().outcome().verdict();
+        return new ScheduleReplay(target(flaw), schedule).execute().run().verdict();
     }
 
     private RunVerdict search(String flaw, Duration shrinkLimit) throws IOException {

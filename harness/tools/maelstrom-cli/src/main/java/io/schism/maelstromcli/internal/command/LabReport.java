@@ -4,9 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.text.Formats;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.check.Harm;
 import io.schism.maelstromcli.internal.lab.CaseOutcome;
 import io.schism.maelstromcli.internal.lab.LabCase;
 import io.schism.maelstromcli.internal.lab.LabStage;
@@ -14,16 +12,11 @@ import io.schism.maelstromcli.internal.lab.StageGrade;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.JunitXml.CaseStatus;
 import io.schism.results.spi.report.OpeningText;
-import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Opening;
-import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
-import io.schism.results.spi.result.TestTarget;
-import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,8 +31,7 @@ import java.util.stream.Stream;
 /** The grades of one node, for the console, as JSON and as JUnit XML. {@code chosen} are the cases asked for. */
 record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
     private static final String SUITE = "schism.raft";
-    private static final String SUBJECT = "Raft lab";
-    private static final TestTarget TARGET = new TestTarget(SUBJECT, "maelstrom", "your program", false);
+    private static final String SUBJECT = CaseOutcome.TARGET.name();
 
     Verdict verdict() {
         return result().verdict();
@@ -47,24 +39,12 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
 
     /** Returns the result. Its only finding is the {@link #cause}, because other failures may follow from that. */
     Result result() {
-        List<Finding> findings =
-                cause().filter(cause -> cause.verdict() == Verdict.INVALID).map(LabReport::finding).stream()
-                        .toList();
+        Optional<Result> cause = cause().map(CaseOutcome::result);
         return Judge.of(
-                findings,
-                cause()
-                        .filter(cause -> cause.verdict() == Verdict.UNKNOWN)
-                        .map(cause -> new Problem(Problem.Kind.SHORTFALL, cause.reason()))
-                        .stream()
-                        .toList(),
+                cause.map(Result::findings).orElse(List.of()),
+                cause.map(undecided -> undecided.observed().problems()).orElse(List.of()),
                 new Scope(Stream.of(LabCase.values()).map(this::scopeOf).toList()),
-                cause().map(CaseOutcome::reason).orElse(Formats.count(outcomes.size(), "case") + " passed"));
-    }
-
-    private static Finding finding(CaseOutcome failed) {
-        Anomaly anomaly = failed.anomaly().map(Anomaly::of).orElse(Anomaly.UNSPECIFIED);
-        Failure failure = new Failure(failed.labCase().id(), anomaly, "", 1, failed.reason());
-        return new Finding(anomaly.id(), TARGET, Status.NEW, Harm.of(anomaly), List.of(failure), Optional.empty());
+                cause.map(Result::reason).orElse(Formats.count(outcomes.size(), "case") + " passed"));
     }
 
     private ScopeItem scopeOf(LabCase labCase) {
@@ -100,7 +80,7 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
     private Optional<CaseOutcome> cause() {
         return Stream.concat(grades().stream().flatMap(grade -> grade.cause().stream()), search().stream())
                 .filter(outcome -> outcome.verdict() != Verdict.VALID)
-                .min(Comparator.comparing(outcome -> outcome.verdict() != Verdict.INVALID));
+                .max(Comparator.comparing(CaseOutcome::verdict));
     }
 
     /** Returns the first stage that failed, or else one that did not run although all before it passed. */

@@ -1,8 +1,18 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,10 +21,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The result of one case.
+ * The outcome of one case.
  *
- * @param reason the violation, or why the verdict is unknown
- * @param anomaly the id of the broken rule, or of another violation; empty unless the verdict is invalid
+ * @param result has at most one finding
  * @param violation the broken rule, unless the violation is of another kind
  * @param deferred a rule of replication that a case of elections broke, which does not count in its verdict
  * @param untranslated whether the lab could not understand a message of the node
@@ -22,9 +31,7 @@ import java.util.stream.Stream;
  */
 public record CaseOutcome(
         LabCase labCase,
-        Verdict verdict,
-        String reason,
-        Optional<String> anomaly,
+        Result result,
         Optional<LabViolation> violation,
         Optional<LabViolation> deferred,
         boolean untranslated,
@@ -33,6 +40,9 @@ public record CaseOutcome(
         RunDirectory directory,
         Instant started,
         Duration time) {
+    /** The target of every finding. */
+    public static final TestTarget TARGET = new TestTarget("Raft lab", "maelstrom", "your program", false);
+
     /** What the nodes went through. {@code redelivered} counts late and duplicated messages. */
     public record Effort(long leaders, long redelivered, long restarts) {
         Effort plus(Effort other) {
@@ -48,13 +58,46 @@ public record CaseOutcome(
         }
     }
 
+    /** Judges a case by its checks. Only the first violation is a finding, because the others may follow from it. */
+    public static Result judge(LabCase labCase, List<CheckResult> checks) {
+        return Judge.of(
+                checks.stream()
+                        .filter(check -> check.verdict() == Verdict.INVALID)
+                        .limit(1)
+                        .map(check -> findingOf(labCase, check))
+                        .toList(),
+                checks.stream()
+                        .filter(check -> check.verdict() == Verdict.UNKNOWN)
+                        .map(check -> Problem.shortfall(check.reason()))
+                        .toList(),
+                checks.getFirst().reason());
+    }
+
+    private static Finding findingOf(LabCase labCase, CheckResult check) {
+        Anomaly anomaly = check.allEvidence().findFirst().map(Evidence::anomaly).orElse(Anomaly.UNSPECIFIED);
+        Failure failure = new Failure(labCase.id(), anomaly, "", 1, check.reason());
+        return Finding.of(anomaly.id(), TARGET, Status.NEW, "", List.of(failure), false);
+    }
+
+    public Verdict verdict() {
+        return result.verdict();
+    }
+
+    /** Returns the violation, or why the verdict is unknown. */
+    public String reason() {
+        return result.reason();
+    }
+
+    /** Returns the id of the broken rule, or of another violation; empty unless the verdict is invalid. */
+    public Optional<String> anomaly() {
+        return result.decided().stream().findFirst().map(Finding::id);
+    }
+
     /** Returns a copy that stands for all runs since a time. */
     CaseOutcome summarizing(Instant since, Effort total, String note) {
         return new CaseOutcome(
                 labCase,
-                verdict,
-                reason,
-                anomaly,
+                result,
                 violation,
                 deferred,
                 untranslated,
@@ -67,7 +110,7 @@ public record CaseOutcome(
 
     /** Returns {@code pass}, {@code fail} or {@code unknown}. */
     public String status() {
-        return switch (verdict) {
+        return switch (verdict()) {
             case VALID -> "pass";
             case INVALID -> "fail";
             case UNKNOWN -> "unknown";
@@ -78,9 +121,7 @@ public record CaseOutcome(
     Optional<CaseOutcome> deferredFailure() {
         return deferred.map(broken -> new CaseOutcome(
                 labCase,
-                Verdict.INVALID,
-                broken.reason(),
-                Optional.of(broken.anomaly().id()),
+                judge(labCase, List.of(broken.result())),
                 deferred,
                 Optional.empty(),
                 untranslated,
@@ -93,7 +134,7 @@ public record CaseOutcome(
 
     /** Returns the reason, the rule, its messages, the notes and the link, one per line. */
     public List<String> details() {
-        List<String> lines = new ArrayList<>(List.of(reason));
+        List<String> lines = new ArrayList<>(List.of(reason()));
         violation.ifPresent(broken -> {
             lines.add(broken.statement());
             broken.steps()

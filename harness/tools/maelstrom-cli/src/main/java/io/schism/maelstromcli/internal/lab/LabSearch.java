@@ -6,6 +6,7 @@ import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.Verdict;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,7 +15,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Plays random episodes, and shrinks the first that fails. Not thread-safe. */
 public final class LabSearch {
@@ -52,10 +52,8 @@ public final class LabSearch {
     public CaseOutcome run(Options options) {
         Instant started = Instant.now();
         List<Played> episodes = playAll(options);
-        Played worst = Stream.of(Verdict.INVALID, Verdict.UNKNOWN, Verdict.VALID)
-                .flatMap(verdict ->
-                        episodes.stream().filter(episode -> episode.outcome().verdict() == verdict))
-                .findFirst()
+        Played worst = episodes.stream()
+                .max(Comparator.comparing(episode -> episode.outcome().verdict()))
                 .orElseThrow();
         CaseOutcome.Effort effort = episodes.stream()
                 .map(episode -> episode.outcome().effort())

@@ -28,6 +28,7 @@ import io.schism.maelstrom.spi.raft.RaftNetwork;
 import io.schism.maelstromcli.internal.lab.LabCluster.CaseOverException;
 import io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.TestKey;
@@ -302,16 +303,11 @@ public final class RaftLab {
                 .forEach(parts::add);
         // The first part with the worst verdict gives the reason. A broken rule explains a crash, but not the reverse.
         parts.add(script.verdict() == Verdict.INVALID ? parts.size() : 0, script);
-        CheckResult decisive = parts.stream()
-                .filter(part ->
-                        part.verdict() == CheckResult.compose(SCRIPT, parts).verdict())
-                .findFirst()
-                .orElseThrow();
+        Result judged = CaseOutcome.judge(labCase, parts);
         // The stored run is invalid by any rule, whichever stage it counts in.
         recorded.deferred().forEach(violation -> parts.add(violation.result()));
         CheckResult composed = CheckResult.compose("raft-lab", parts);
-        CheckResult result =
-                composed.verdict() == decisive.verdict() ? composed.withReason(decisive.reason()) : composed;
+        CheckResult result = composed.verdict() == judged.verdict() ? composed.withReason(judged.reason()) : composed;
         directory.writeInfo(info);
         try (RoleLog roles = RoleLog.create(directory.rolesFile())) {
             recorded.roles()
@@ -343,11 +339,7 @@ public final class RaftLab {
                 .conclude(directory, Baseline.EMPTY, line -> {});
         return new CaseOutcome(
                 labCase,
-                decisive.verdict(),
-                decisive.reason(),
-                decisive.allEvidence()
-                        .findFirst()
-                        .map(evidence -> evidence.anomaly().id()),
+                judged,
                 recorded.violations().stream().findFirst(),
                 recorded.deferred().stream().findFirst(),
                 recorded.untranslated(),

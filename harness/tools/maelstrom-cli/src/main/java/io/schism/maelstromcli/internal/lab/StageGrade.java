@@ -1,5 +1,6 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.RaftRule;
@@ -116,6 +117,7 @@ public record StageGrade(LabStage stage, List<CaseOutcome> outcomes, boolean und
                 return rank;
             }
         }
-        return CAUSES.size() + (rule.startsWith(SystemFailure.NO_PROGRESS.id()) ? 1 : 0);
+        Optional<SystemFailure> kind = Anomaly.of(rule).systemFailure();
+        return CAUSES.size() + (kind.equals(Optional.of(SystemFailure.NO_PROGRESS)) ? 1 : 0);
     }
 }

@@ -2,6 +2,7 @@ package io.schism.maelstromcli.internal.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.maelstromcli.internal.lab.CaseOutcome;
 import io.schism.maelstromcli.internal.lab.LabCase;
@@ -24,9 +25,7 @@ class LabReportTest {
         String reason = "n1 lost an entry";
         CaseOutcome failed = new CaseOutcome(
                 LabCase.SEARCH,
-                Verdict.INVALID,
-                reason,
-                Optional.of("lost-write"),
+                CaseOutcome.judge(LabCase.SEARCH, List.of(CheckResult.of("script", Verdict.INVALID, reason, Map.of()))),
                 Optional.empty(),
                 Optional.empty(),
                 false,

@@ -5,6 +5,7 @@ import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.comparison.SearchTally;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.result.Scope;
@@ -68,9 +69,6 @@ public final class CampaignMetrics {
     /** The prefix of the metrics that count the episodes which an exploration passed over. A baseline id follows it. */
     private static final String ACCEPTED = "accepted.";
 
-    /** The part of an exploration's result that a campaign needs. */
-    private record SearchDetails(Map<String, Long> accepted, Optional<Double> sufficiency) {}
-
     private CampaignMetrics() {}
 
     /** Extracts the metrics to compare across campaigns from a run's result. */
@@ -98,12 +96,10 @@ public final class CampaignMetrics {
                     metrics.put(EXCUSED + item.id(), (double) item.excused());
                 }
             }
-            result.find("search")
-                    .flatMap(search -> search.details(SearchDetails.class))
-                    .ifPresent(search -> {
-                        search.accepted().forEach((id, episodes) -> metrics.put(ACCEPTED + id, (double) episodes));
-                        search.sufficiency().ifPresent(share -> metrics.put(SUFFICIENCY, share));
-                    });
+            SearchTally.in(result).ifPresent(search -> {
+                search.accepted().forEach((id, episodes) -> metrics.put(ACCEPTED + id, (double) episodes));
+                search.sufficiency().ifPresent(share -> metrics.put(SUFFICIENCY, share));
+            });
         }
         return metrics;
     }
