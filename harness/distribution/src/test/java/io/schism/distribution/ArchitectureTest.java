@@ -39,7 +39,7 @@ class ArchitectureTest {
 
     /** The readers and writers of stored records outside the {@code store} and {@code format} packages. */
     private static final String READERS_AND_WRITERS =
-            ".*\\.(BaselineFile|CallerFormats|CampaignExports|CampaignJob\\$Assignment|CampaignRow"
+            ".*\\.(BaselineFile|CallerFormats|CampaignSummary|CampaignJob\\$Assignment|CampaignRow"
                     + "|CampaignIndex|CampaignShard|EarlierChecks|InjectedFault|LostNights|PlanFormats|Recordings|ReferenceTrials\\$Choice|RunProcess\\$StartedRun"
                     + "|RemoteShards|ResultFile|StoredPlan|TrialLog|TrialRunner|TuneReport|TuningRow)(\\$.*)?";
 

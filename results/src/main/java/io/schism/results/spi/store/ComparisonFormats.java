@@ -171,7 +171,7 @@ public final class ComparisonFormats {
         return new Trials(stored.failed(), stored.played());
     }
 
-    private static StoredChange stored(ChangeReport report) {
+    public static StoredChange stored(ChangeReport report) {
         ChangeCoverage coverage = report.change();
         return new StoredChange(
                 new StoredChange.Coverage(
@@ -251,7 +251,7 @@ public final class ComparisonFormats {
                                 of.id(), of.accepted(), of.request(), of.reference(), of.build(), of.trials()));
     }
 
-    private static StoredChange.Reactions stored(SideBySide builds) {
+    public static StoredChange.Reactions stored(SideBySide builds) {
         return new StoredChange.Reactions(
                 builds.cluster(),
                 builds.settings(),

@@ -1,5 +1,7 @@
 package io.schism.results.spi.store;
 
+import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.format.StoredVerdict;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.results.spi.format.StoredCards;
@@ -68,5 +70,14 @@ public final class VerdictFormats {
                 card.build(),
                 card.report(),
                 card.command());
+    }
+
+    /** Returns the record of the three results. */
+    public static StoredVerdict.Results stored(Assessment results) {
+        return new StoredVerdict.Results(stored(results.safety()), stored(results.limits()), stored(results.completeness()));
+    }
+
+    private static StoredVerdict.Result stored(Assessment.Result result) {
+        return new StoredVerdict.Result(result.verdict().id(), result.reason());
     }
 }

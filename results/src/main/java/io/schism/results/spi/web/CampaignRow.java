@@ -10,7 +10,7 @@ import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.store.FirstRun;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.store.StoredJson;
+import io.schism.results.spi.store.VerdictFormats;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,13 +50,16 @@ record CampaignRow(
     static final int MAX_DEPTH = 2;
 
     private static final String PAGE = "campaign.html";
-    private static final StoredFormat<Run> FORMAT = StoredJson.withSameKeys(CampaignLine.FORMAT, Run.class);
+    private static final StoredFormat<Run> FORMAT = CampaignLine.FORMAT.as(
+            line -> new Run(
+                    line, line.failures().stream().map(VerdictFormats::read).toList()),
+            Run::line);
 
     /** The number of runs with one verdict. */
     record Count(String verdict, long runs) {}
 
-    /** What the list shows of a line of {@code campaign.jsonl}. */
-    private record Run(Map<String, Object> purpose, String target, String verdict, List<Failure> failures) {}
+    /** A line of {@code campaign.jsonl}, with its failures. */
+    private record Run(CampaignLine line, List<Failure> failures) {}
 
     /**
      * Returns the newest campaigns in a runs directory.
@@ -121,14 +124,14 @@ record CampaignRow(
     private static CampaignRow of(Path root, Path path, List<Run> recorded, ResultFile summary) {
         String name = String.valueOf(path.getFileName());
         List<Run> runs = recorded.stream()
-                .filter(run -> !"canary".equals(run.purpose().get("kind")))
+                .filter(run -> !(run.line.purpose() instanceof CampaignLine.Canary))
                 .toList();
         String label = summary.text("verdict")
                 .map(id -> id.equals("accepted") ? id : summary.verdict())
                 .orElse("none");
         boolean passed = label.equals("accepted") || label.equals("valid");
         Map<String, Long> counts = runs.stream()
-                .collect(Collectors.groupingBy(run -> status(run, passed), TreeMap::new, Collectors.counting()));
+                .collect(Collectors.groupingBy(run -> status(run.line, passed), TreeMap::new, Collectors.counting()));
         Stream<Harm> harms =
                 runs.stream().flatMap(run -> run.failures().stream()).map(failure -> Harm.of(failure.anomaly()));
         return new CampaignRow(
@@ -141,7 +144,7 @@ record CampaignRow(
                 Files.isRegularFile(path.resolve(PAGE)) ? PAGE : "",
                 passed ? Opening.color(Verdict.VALID, harms).id() : summary.verdict(),
                 label,
-                runs.stream().map(Run::target).distinct().sorted().toList(),
+                runs.stream().map(run -> run.line.target()).distinct().sorted().toList(),
                 counts.entrySet().stream()
                         .map(count -> new Count(count.getKey(), count.getValue()))
                         .toList(),
@@ -154,7 +157,7 @@ record CampaignRow(
     }
 
     /** A line has the checkers' verdict, so an invalid run of a campaign that has passed was accepted. */
-    private static String status(Run run, boolean campaignPassed) {
+    private static String status(CampaignLine run, boolean campaignPassed) {
         return switch (run.verdict()) {
             case "failed" -> "unknown";
             case "invalid" -> campaignPassed ? "accepted" : "invalid";

@@ -206,7 +206,8 @@ public final class CampaignAssessment {
     public String describeNewHarm() {
         List<CauseView> causes = survey.newHarm();
         CauseView worst = causes.get(0);
-        return "harm that no earlier campaign saw, in " + worst.software() + ": " + worst.title()
+        return "harm that no earlier campaign saw, in " + worst.software() + ": "
+                + worst.finding().diagnosis().title()
                 + (causes.size() == 1 ? "" : ", and " + (causes.size() - 1) + " more");
     }
 
@@ -256,8 +257,8 @@ public final class CampaignAssessment {
         Anomaly effect = kind.representative().effectOf(kind.failure());
         return survey.causes().stream()
                 .flatMap(cause -> cause.symptoms().stream())
-                .anyMatch(symptom ->
-                        symptom.anomaly().equals(effect) && symptom.needs().shrunk());
+                .map(CauseView.Symptom::example)
+                .anyMatch(seen -> seen.anomaly().equals(effect) && seen.needs().shrunk());
     }
 
     /**

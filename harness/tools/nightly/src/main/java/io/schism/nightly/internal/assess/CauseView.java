@@ -20,33 +20,16 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
 
 /**
  * The failures of all runs that have one cause, as the outputs of a campaign show them. Immutable.
  *
- * @param id the known bug, or else the anomaly of the most urgent symptom
- * @param report where the known bug is described; empty if the cause is unexplained
  * @param software the builds that had it
- * @param advice how to avoid it; may be empty
- * @param harm the worst that it is known to do, which its symptoms may not have shown
  * @param newHarm whether it has harmed a client in a way that no earlier campaign on its system saw
  * @param accepted whether only a baseline keeps it from counting
  * @param symptoms its anomalies, the most urgent first
- * @param finding the finding that stands for all
  */
-public record CauseView(
-        String id,
-        String title,
-        String report,
-        String software,
-        String advice,
-        ClientHarm harm,
-        boolean newHarm,
-        boolean accepted,
-        Sighting.Exposure exposure,
-        List<Symptom> symptoms,
-        @JsonIgnore Finding finding) {
+public record CauseView(String software, boolean newHarm, boolean accepted, List<Symptom> symptoms) {
     /**
      * The order of the rows: by section and label, then by harm, and then by how ordinary the needs are. Those of an
      * unshrunk schedule are not known.
@@ -54,8 +37,8 @@ public record CauseView(
     static final Comparator<CauseView> ROW_ORDER = Comparator.comparing(CauseView::exposure)
             .thenComparing(CauseView::harm)
             .thenComparing(CauseView::finding, Finding.MOST_HARMFUL)
-            .thenComparing(cause -> !cause.lead().needs.shrunk() && !cause.lead().realTime)
-            .thenComparing(cause -> cause.lead().needs, Needs.ORDINARY_FIRST)
+            .thenComparing(cause -> !cause.example().needs().shrunk() && !cause.lead().realTime)
+            .thenComparing(cause -> cause.example().needs(), Needs.ORDINARY_FIRST)
             .thenComparing(cause -> !cause.lead().realTime)
             .thenComparing(CauseView::id);
 
@@ -65,31 +48,15 @@ public record CauseView(
      * @param also the less harmful anomalies that came with it
      * @param realTime whether a real-time run had this harm, and not only a search in lock-step
      * @param rate how often this campaign had it, or else which campaign had it last
-     * @param evidence why it does not count against the tested build
      * @param link its schedule, or else a run's report, within the campaign's directory; empty if this campaign has none
-     * @param command the command that replays it
      */
-    public record Symptom(
-            Anomaly anomaly,
-            List<Anomaly> also,
-            ClientHarm harm,
-            Needs needs,
-            boolean realTime,
-            String rate,
-            String message,
-            String evidence,
-            String link,
-            String command) {
+    public record Symptom(Sighting example, List<Anomaly> also, boolean realTime, String rate, String link) {
         String title() {
-            return Diagnosis.title(anomaly);
+            return Diagnosis.title(example.anomaly());
         }
 
         String describeAlso() {
             return also.stream().map(Diagnosis::title).distinct().collect(Collectors.joining("; "));
-        }
-
-        public String describeNeeds() {
-            return needs.summarize();
         }
 
         public String seen() {
@@ -117,24 +84,17 @@ public record CauseView(
                 .flatMap(last -> redundant.getOrDefault(last, List.of()).stream())
                 .filter(each -> !newHarm.equals(Optional.of(each)))
                 .forEach(urgent::add);
-        Sighting lead = urgent.get(0);
-        Diagnosis diagnosis = lead.finding().diagnosis();
+        Anomaly leading = urgent.get(0).anomaly();
         return new CauseView(
-                lead.explained() ? lead.finding().bug() : lead.anomaly().id(),
-                diagnosis.title(),
-                lead.explained() ? "docs/reference/bugs.md#" + lead.finding().bug() : "",
                 urgent.stream().map(Sighting::software).distinct().collect(Collectors.joining(", ")),
-                diagnosis.advice(),
-                newHarm.isPresent() && !lead.anomaly().equals(Anomaly.NONLINEARIZABLE) ? lead.harm() : lead.risk(),
                 newHarm.isPresent(),
                 group.stream().allMatch(each -> each.status() == Status.ACCEPTED),
-                lead.exposure(),
                 by(Sighting::anomaly, urgent).values().stream()
                         .map(alike -> symptomOf(alike, group, directory, runs))
-                        .sorted(Comparator.comparing((Symptom symptom) -> !symptom.anomaly.equals(lead.anomaly()))
-                                .thenComparing(Symptom::harm))
-                        .toList(),
-                lead.finding());
+                        .sorted(Comparator.comparing((Symptom symptom) ->
+                                        !symptom.example.anomaly().equals(leading))
+                                .thenComparing(symptom -> symptom.example.harm()))
+                        .toList());
     }
 
     private static Symptom symptomOf(
@@ -151,20 +111,15 @@ public record CauseView(
                         .orElseGet(() -> RunLinks.report(directory, own.run())))
                 .orElse("");
         return new Symptom(
-                best.anomaly(),
+                best,
                 alike.stream()
                         .flatMap(each -> each.finding().anomalies().stream().skip(1))
                         .distinct()
                         .filter(other -> group.stream().map(Sighting::anomaly).noneMatch(other::equals))
                         .toList(),
-                best.harm(),
-                best.needs(),
                 group.stream().anyMatch(each -> each.realTime() && each.harm() == best.harm()),
                 current.isEmpty() ? lastSeen(alike) : rate(current, runs),
-                best.worst().message(),
-                best.worst().comparison().describe(),
-                link,
-                RunLinks.command(best.campaign(), best.run(), best.finding().reproducer()));
+                link);
     }
 
     private static String lastSeen(List<Sighting> earlier) {
@@ -200,18 +155,38 @@ public record CauseView(
         return symptoms.get(0);
     }
 
-    /** Returns whether a known bug explains it. Otherwise, it could also be an artifact of Schism. */
-    public boolean explained() {
-        return finding.explained();
+    /** Returns the sighting that stands for all. */
+    public Sighting example() {
+        return lead().example;
+    }
+
+    public Finding finding() {
+        return example().finding();
+    }
+
+    /** Returns the known bug, or else the anomaly of the most urgent symptom. */
+    public String id() {
+        return finding().explained() ? finding().bug() : finding().anomaly().id();
+    }
+
+    /** Returns the worst that it is known to do, which its symptoms may not have shown. */
+    public ClientHarm harm() {
+        return newHarm && !finding().anomaly().equals(Anomaly.NONLINEARIZABLE)
+                ? example().harm()
+                : example().risk();
+    }
+
+    public Sighting.Exposure exposure() {
+        return example().exposure();
     }
 
     /** Says what its {@link #id} names. Early campaigns have not stored whether that is a bug. */
     String recognizedAs() {
-        return finding.diagnosis().documented() ? "Documented behavior" : "Recognized as";
+        return finding().diagnosis().documented() ? "Documented behavior" : "Recognized as";
     }
 
     /** Returns the command that describes its known bug. */
     String detailsCommand() {
-        return RunLinks.detailsCommand(id);
+        return RunLinks.detailsCommand(id());
     }
 }

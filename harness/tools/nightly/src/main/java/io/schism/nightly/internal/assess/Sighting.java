@@ -69,7 +69,7 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
     }
 
     /** Returns the failure that has its {@link #anomaly}. */
-    Failure worst() {
+    public Failure worst() {
         return finding.failures().stream()
                 .filter(failure -> run.effectOf(failure).equals(anomaly()))
                 .findFirst()
@@ -115,6 +115,11 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
         return explained() || needs().shrunk() || realTime();
     }
 
+    /** Returns the command that replays it. */
+    public String command() {
+        return RunLinks.command(campaign, run, finding.reproducer());
+    }
+
     Precedent precedent() {
         return new Precedent(system(), exposure() == Exposure.OTHER_SETTINGS, finding.bug(), finding.anomalies());
     }
@@ -123,7 +128,7 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
         return finding.anomaly();
     }
 
-    ClientHarm harm() {
+    public ClientHarm harm() {
         return ClientHarm.of(anomaly());
     }
 
@@ -132,7 +137,7 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
         return Collections.min(List.of(harm(), ClientHarm.of(finding.diagnosis().leadsTo())));
     }
 
-    Needs needs() {
+    public Needs needs() {
         return finding.diagnosis().needs();
     }
 

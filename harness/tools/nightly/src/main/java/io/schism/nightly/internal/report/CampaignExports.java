@@ -1,31 +1,16 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.Texts;
 import io.schism.nightly.internal.assess.CampaignAssessment;
-import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.CauseView;
-import io.schism.nightly.internal.assess.Completeness;
-import io.schism.nightly.internal.assess.EarlierFailures;
 import io.schism.nightly.internal.assess.FindingCard;
 import io.schism.nightly.internal.assess.TargetChange;
-import io.schism.nightly.internal.assess.UpgradeAnswer;
-import io.schism.nightly.internal.format.SummaryFile;
-import io.schism.nightly.internal.format.TargetLine;
-import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
-import io.schism.results.spi.comparison.SideBySide;
-import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.MarkdownText;
 import io.schism.results.spi.report.OpeningText;
-import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Opening;
-import io.schism.results.spi.result.ScopeItem;
-import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.store.StoredJson;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,18 +19,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
-/** Exports a campaign as console text, a Markdown build summary, JSON and Prometheus metrics. */
+/** Exports a campaign as console text, a Markdown build summary and Prometheus metrics. */
 final class CampaignExports {
     /** The width of the column with the harm of a row on the console. */
     private static final int HARM_WIDTH = 20;
 
     /** The verdicts in the order of their exit codes. */
     private static final List<String> VERDICT_VALUES = List.of("valid", "invalid", "unknown");
-
-    private static final StoredFormat<Summary> SUMMARY = StoredJson.withSameKeys(SummaryFile.FORMAT, Summary.class);
 
     private CampaignExports() {}
 
@@ -189,8 +170,8 @@ final class CampaignExports {
         int notesFrom = lines.size();
         for (CauseView cause : assessed.unclassified()) {
             lines.add("UNDECIDED  " + cause.id() + ": " + cause.lead().rate() + "; "
-                    + cause.lead().evidence());
-            lines.add("        " + cause.lead().command());
+                    + cause.example().worst().comparison().describe());
+            lines.add("        " + cause.example().command());
         }
         assessed.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
         assessed.accepted()
@@ -209,130 +190,6 @@ final class CampaignExports {
                 .forEach(row -> lines.add("        %-6s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
         return lines.stream().map(Texts::blankControls).toList();
     }
-
-    /** Returns {@code summary.json}. */
-    static String json(CampaignReport campaign) {
-        CampaignAssessment assessed = campaign.assessed();
-        List<FailureSummary> failures = assessed.kinds().stream()
-                .map(kind -> new FailureSummary(
-                        new FailureIdentity(
-                                kind.id(),
-                                kind.status(),
-                                kind.representative().target(),
-                                kind.failure().checker(),
-                                kind.failure().kind(),
-                                kind.bug()),
-                        kind.occurrences().times(),
-                        kind.occurrences().violations(),
-                        kind.reason(),
-                        kind.report(),
-                        kind.card().command(),
-                        kind.comparison(),
-                        kind.card(),
-                        kind.builds()))
-                .toList();
-        return Json.indented(SUMMARY.write(new Summary(
-                        campaign.status(),
-                        campaign.reason(),
-                        assessed.name(),
-                        assessed.assessment(),
-                        assessed.scope().references(),
-                        CampaignMetrics.episodes(assessed.runs()),
-                        assessed.survey().firstOn(),
-                        assessed.changes(),
-                        new FailureLists(
-                                failures,
-                                assessed.survey().causes(),
-                                assessed.unclassified(),
-                                assessed.fixed(),
-                                assessed.staleEntries()),
-                        new UntestedWork(
-                                assessed.completeness().groups(),
-                                assessed.scope().omitted(),
-                                assessed.scope().leftOut(),
-                                assessed.scope().lostNodes(),
-                                assessed.scope().tested().items().stream()
-                                        .map(CampaignExports::stored)
-                                        .toList()),
-                        assessed.scope().upgrades().stream()
-                                .map(CampaignExports::stored)
-                                .toList())))
-                + "\n";
-    }
-
-    private record Summary(
-            String verdict,
-            String reason,
-            String name,
-            Assessment results,
-            List<String> references,
-            long episodes,
-            List<String> firstCampaignOn,
-            List<TargetChange> changes,
-            @JsonUnwrapped FailureLists found,
-            @JsonUnwrapped UntestedWork untested,
-            List<SummaryFile.Upgrade> upgrades) {}
-
-    private static SummaryFile.Upgrade stored(UpgradeAnswer answer) {
-        return new SummaryFile.Upgrade(
-                answer.target(),
-                answer.upgrade().from(),
-                answer.upgrade().to(),
-                answer.upgradeOutcome().name().toLowerCase(Locale.ROOT),
-                answer.rollbackOutcome().name().toLowerCase(Locale.ROOT),
-                answer.upgrades(),
-                answer.rollbacks(),
-                answer.outageMs(),
-                answer.failures(),
-                answer.upgrade().rejected().stream()
-                        .map(flag -> new TargetLine.RejectedFlag(flag.version(), flag.flag(), flag.replacement()))
-                        .toList(),
-                answer.gone().stream().map(KnownBug::id).toList(),
-                answer.come().stream().map(KnownBug::id).toList());
-    }
-
-    private record FailureLists(
-            List<FailureSummary> failures,
-            List<CauseView> old,
-            List<CauseView> undecided,
-            List<EarlierFailures.Fixed> fixed,
-            List<CampaignAssessment.StaleEntry> staleEntries) {}
-
-    private record UntestedWork(
-            List<Completeness.Group> inconclusive,
-            List<String> omitted,
-            List<CampaignScope.LeftOut> leftOut,
-            List<String> lostNodes,
-            List<SummaryFile.Item> scope) {}
-
-    private static SummaryFile.Item stored(ScopeItem item) {
-        return new SummaryFile.Item(
-                item.kind().id(),
-                item.id(),
-                item.target(),
-                item.needed(),
-                item.checked(),
-                item.excused(),
-                item.isGap() ? item.cause().id() : "",
-                item.omission()
-                        .filter(why -> item.isGap())
-                        .map(Omission::detail)
-                        .orElse(""));
-    }
-
-    private record FailureIdentity(
-            String id, String status, String target, String checker, String anomaly, String bug) {}
-
-    private record FailureSummary(
-            @JsonUnwrapped FailureIdentity identity,
-            long runs,
-            long violations,
-            String message,
-            String report,
-            String repeat,
-            String comparison,
-            Failure.Card card,
-            @Nullable SideBySide builds) {}
 
     /**
      * Returns metrics in the Prometheus text format, for the node exporter's textfile collector.

@@ -83,7 +83,7 @@ public final class CampaignReport {
         campaign.write(CampaignDirectory.PAGE, html());
         campaign.write("summary.md", CampaignExports.markdown(this));
         campaign.write("junit.xml", CampaignJunit.of(this));
-        campaign.write("summary.json", CampaignExports.json(this));
+        campaign.write("summary.json", CampaignSummary.of(this));
         campaign.write("metrics.prom", CampaignExports.prometheus(this));
     }
 

@@ -48,7 +48,9 @@ final class CatalogRows {
         CauseView cause = row.causes().get(0);
         return campaign.assessed().scope().knownBugs().stream()
                 .filter(listed -> listed.bug().id().equals(cause.id())
-                        && listed.bug().advice(listed.version()).equals(cause.advice())
+                        && listed.bug()
+                                .advice(listed.version())
+                                .equals(cause.finding().diagnosis().advice())
                         && cause.exposure() == Sighting.Exposure.OWN_SETTINGS)
                 .findFirst()
                 .map(listed -> new Overview.Row(

@@ -147,7 +147,7 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
 
     /** Returns whether a known bug has a row among the news, because it counts against the same software elsewhere. */
     private static boolean hasCard(CauseView cause, CampaignReport campaign) {
-        return cause.explained()
+        return cause.finding().explained()
                 && campaign.assessed().rejected().stream()
                         .map(FindingCard::finding)
                         .anyMatch(found -> found.bug().equals(cause.id())
@@ -193,7 +193,7 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
     private static List<List<CauseView>> collapseUnexplained(List<CauseView> causes) {
         Map<String, List<CauseView>> groups = causes.stream()
                 .collect(Collectors.groupingBy(
-                        cause -> cause.explained() || cause.accepted()
+                        cause -> cause.finding().explained() || cause.accepted()
                                 ? cause.id() + " in " + cause.software()
                                 : cause.software(),
                         LinkedHashMap::new,
@@ -210,22 +210,22 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
 
     private static Row rowOf(String tag, List<CauseView> causes) {
         CauseView first = causes.get(0);
-        String title = first.title();
-        if (!first.explained() && first.accepted()) {
+        String title = first.finding().diagnosis().title();
+        if (!first.finding().explained() && first.accepted()) {
             title = "Accepted in the baseline: " + title;
-        } else if (!first.explained() && !tag.equals("undecided")) {
+        } else if (!first.finding().explained() && !tag.equals("undecided")) {
             title = (causes.size() == 1
                             ? "A possible new bug: "
                             : Formats.count(causes.size(), "possible new bug") + "; the worst: ")
                     + title;
         }
-        CauseView.Symptom lead = first.lead();
+
         return new Row(
                 tag,
                 first.harm().label(),
                 title,
                 first.software(),
-                describeNeeds(first.harm(), lead.anomaly(), lead.describeNeeds() + "; " + lead.seen()),
+                describeNeeds(first.harm(), first.example(), first.lead().seen()),
                 tag.equals("undecided") ? "Replay it on both builds." : actionOn(first),
                 "",
                 causes,
@@ -236,7 +236,9 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
      * Returns the needs as a sentence, which says if the runs saw less than the row's harm. A history that is not
      * linearizable may show any wrong result, so it is not known to be less.
      */
-    private static String describeNeeds(ClientHarm harm, Anomaly seen, String needs) {
+    private static String describeNeeds(ClientHarm harm, Sighting sighting, String where) {
+        Anomaly seen = sighting.anomaly();
+        String needs = sighting.needs().summarize() + "; " + where;
         ClientHarm shown = ClientHarm.of(seen);
         boolean unspecific = seen.equals(Anomaly.NONLINEARIZABLE);
         if (shown == harm || (unspecific && harm == ClientHarm.STALE_READ)) {
@@ -251,14 +253,15 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
 
     private static String actionOn(CauseView cause) {
         if (cause.exposure() == Exposure.OTHER_SETTINGS) {
-            return "Shrinking could not remove " + cause.lead().needs().describeSettings() + ".";
+            return "Shrinking could not remove " + cause.example().needs().describeSettings() + ".";
         }
-        if (!cause.explained()) {
+        if (!cause.finding().explained()) {
             return cause.accepted()
                     ? "Fix it, and remove its entry."
                     : "Replay it, and report it upstream if it holds.";
         }
-        return cause.advice().isEmpty() ? "No fix or workaround is known." : sentence(cause.advice());
+        String advice = cause.finding().diagnosis().advice();
+        return advice.isEmpty() ? "No fix or workaround is known." : sentence(advice);
     }
 
     /** Returns one row for each id, although a known bug has a card for each target. */
@@ -287,9 +290,8 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
                         ? ""
                         : describeNeeds(
                                 sighting.risk(),
-                                sighting.anomaly(),
-                                diagnosis.needs().summarize() + "; seen in "
-                                        + (sighting.realTime() ? "real time" : "lock-step")),
+                                sighting,
+                                sighting.realTime() ? "seen in real time" : "seen in lock-step"),
                 diagnosis.advice().isEmpty()
                         ? "Replay it as the card " + kind.id() + " shows."
                         : sentence(diagnosis.advice()),

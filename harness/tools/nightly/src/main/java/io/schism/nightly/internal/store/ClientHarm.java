@@ -4,7 +4,6 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.check.Harm;
 import java.util.Locale;
 import java.util.Set;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /** The {@link Harm} of an anomaly as an operator would name it, from the most to the least harmful. */
 public enum ClientHarm {
@@ -49,8 +48,8 @@ public enum ClientHarm {
         return of(anomaly) == STALE_READ ? Harm.WRONG_RESULT : Harm.of(anomaly);
     }
 
-    @JsonValue
-    String id() {
+    /** Returns the name in files. */
+    public String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

@@ -97,7 +97,7 @@ class GateTest {
 
         assertThat(report.result().findings()).hasSize(1);
         assertThat(report.result().status()).isEqualTo("valid");
-        assertThat(CampaignExports.json(report)).contains("\n  \"verdict\" : \"valid\"");
+        assertThat(CampaignSummary.of(report)).contains("\n  \"verdict\" : \"valid\"");
         assertThat(List.of(
                         report.html(),
                         CampaignExports.markdown(report),
@@ -221,7 +221,7 @@ class GateTest {
                         report.html(),
                         String.join("\n", report.consoleLines()),
                         CampaignExports.markdown(report),
-                        CampaignExports.json(report),
+                        CampaignSummary.of(report),
                         CampaignExports.prometheus(report)))
                 .allSatisfy(text -> assertThat(text).contains(NO_MEMORY));
         assertThat(CampaignJunit.of(report)).contains("<skipped message=\"conclusive only on retry: " + NO_MEMORY);
@@ -303,7 +303,7 @@ class GateTest {
         assertThat(report().consoleLines())
                 .last()
                 .isEqualTo("ACCEPTED  no new failure in 1 run, but 1 possible new bug of the reference");
-        assertThat(CampaignExports.json(report())).contains("\n  \"verdict\" : \"accepted\"");
+        assertThat(CampaignSummary.of(report())).contains("\n  \"verdict\" : \"accepted\"");
 
         compared(2, trials(4, 4), LOST, LEASE);
         assertResults(1, "invalid", "valid", "valid");
@@ -393,7 +393,7 @@ class GateTest {
         boolean harmful = !report.overview().risks().rows().isEmpty();
         assertThat(report.html())
                 .contains("class=\"verdict " + (exitCode == 0 && harmful ? "unknown" : verdict) + "\"");
-        assertThat(CampaignExports.json(report)).contains("\n  \"verdict\" : \"" + verdict + "\"");
+        assertThat(CampaignSummary.of(report)).contains("\n  \"verdict\" : \"" + verdict + "\"");
         assertThat(CampaignExports.prometheus(report)).contains("schism_campaign_verdict " + exitCode);
         assertThat(CampaignJunit.of(report).contains("<failure")).isEqualTo(exitCode == 1);
         assertThat(CampaignJunit.of(report).contains("<error")).isEqualTo(completeness.equals("unknown"));

@@ -123,7 +123,7 @@ class SurveyTest {
         assertThat(rows).hasSize(1);
         assertThat(rows.get(0).needs()).isEqualTo("Needs a paused node; seen in real time.");
         assertThat(rows.get(0).causes().get(0).symptoms())
-                .extracting(symptom -> symptom.anomaly() + ": " + symptom.rate())
+                .extracting(symptom -> symptom.example().anomaly() + ": " + symptom.rate())
                 .containsExactly(
                         "lock-held-twice: 2 of 100 episodes on etcd 3.7.5, lock-step",
                         "lease-expired-early: 1 of 2 runs on etcd 3.7.5, local",
@@ -266,7 +266,7 @@ class SurveyTest {
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.assessed().survey().newHarm()).isEmpty();
         assertThat(report.assessed().survey().firstOn()).isEmpty();
-        assertThat(List.of(report.reason(), report.html(), CampaignExports.json(report), CampaignJunit.of(report)))
+        assertThat(List.of(report.reason(), report.html(), CampaignSummary.of(report), CampaignJunit.of(report)))
                 .allSatisfy(text -> assertThat(text).contains("earlier campaign 2027-01-06", "damaged at line 1"));
     }
 
@@ -318,7 +318,7 @@ class SurveyTest {
         CauseView.Symptom remembered =
                 report().assessed().survey().causes().get(0).lead();
         assertThat(remembered.rate()).isEqualTo("not in this campaign; last seen in 2027-01-05");
-        assertThat(remembered.command()).contains("2027-01-05/runs/explore/1/old.schedule");
+        assertThat(remembered.example().command()).contains("2027-01-05/runs/explore/1/old.schedule");
         assertThat(report().html()).doesNotContain("href=\"./../", "href=\"../");
         assertThat(report().banner().opening().color().id()).isEqualTo("unknown");
         assertThat(report().status()).isEqualTo("valid");

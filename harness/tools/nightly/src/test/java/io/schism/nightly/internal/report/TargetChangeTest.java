@@ -132,7 +132,7 @@ class TargetChangeTest {
                                 LEASE.bug(),
                                 "another vote",
                                 "vote refused"));
-        assertThat(CampaignExports.json(report)).contains("\"reached\" : 5", LEASE.bug(), "another vote");
+        assertThat(CampaignSummary.of(report)).contains("\"reached\" : 5", LEASE.bug(), "another vote");
     }
 
     private static ChangeCoverage missing(Integer... lines) {
