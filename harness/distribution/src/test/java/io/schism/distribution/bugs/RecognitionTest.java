@@ -21,7 +21,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.nightly.internal.baseline.BugCatalog;
-import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.RunRecord;
@@ -325,7 +325,7 @@ class RecognitionTest extends RecognitionFixture {
                         false),
                 List.of());
         assertThat(run.verdictFile()).content(StandardCharsets.UTF_8).contains("knownBug", "some-bug");
-        assertThat(CampaignRun.Explanation.of(run).bug()).isEqualTo("some-bug");
+        assertThat(Explanation.of(run, Optional.empty()).cause().bug()).isEqualTo("some-bug");
 
         run.writeVerdict(
                 new RunVerdict(
@@ -336,8 +336,8 @@ class RecognitionTest extends RecognitionFixture {
                         Optional.empty(),
                         false),
                 List.of());
-        assertThat(CampaignRun.Explanation.of(run).bug()).isEmpty();
-        assertThat(CampaignRun.Explanation.of(run).cause())
+        assertThat(Explanation.of(run, Optional.empty()).cause().bug()).isEmpty();
+        assertThat(Explanation.of(run, Optional.empty()).cause().description())
                 .startsWith("Resembles the known bug some-bug, but the version differs");
     }
 
@@ -432,7 +432,7 @@ class RecognitionTest extends RecognitionFixture {
                 LogFormat.of(etcd));
         new CheckedRun(record, HistoryArchive.of(record.history()), Optional.of(etcd), List.of(checker), budget, false)
                 .conclude(run, Baseline.EMPTY, line -> {});
-        return CampaignRun.Explanation.of(run).cause();
+        return Explanation.of(run, Optional.empty()).cause().description();
     }
 
     @Test

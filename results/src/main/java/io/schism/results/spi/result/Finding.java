@@ -265,6 +265,11 @@ public record Finding(
 
     /** Returns a copy with a reproducer. */
     public Finding withReproducer(Optional<Path> file) {
+        return at(id, target, file);
+    }
+
+    /** Returns a copy with another id, target and reproducer. */
+    public Finding at(String id, TestTarget target, Optional<Path> file) {
         return new Finding(
                 id,
                 target,
@@ -272,6 +277,35 @@ public record Finding(
                 harm,
                 failures,
                 file,
+                anomalies,
+                episodes,
+                diagnosis,
+                steps,
+                caveat,
+                reason,
+                hasConsequences);
+    }
+
+    /** Returns a copy in which one failure stands for all. */
+    public Finding restated(Status status, Harm harm, Failure lead) {
+        return restated(status, harm, List.of(lead), anomalies, episodes, diagnosis);
+    }
+
+    /** Returns a copy that says more about its failures, or only about some of them. */
+    public Finding restated(
+            Status status,
+            Harm harm,
+            List<Failure> failures,
+            List<Anomaly> anomalies,
+            long episodes,
+            Diagnosis diagnosis) {
+        return new Finding(
+                id,
+                target,
+                status,
+                harm,
+                failures,
+                reproducer,
                 anomalies,
                 episodes,
                 diagnosis,

@@ -28,7 +28,17 @@ public record Problem(Kind kind, String reason, Optional<String> after) {
         /** A file of the run could not be written, as on a full disk. */
         STORAGE,
         /** Anything else that was not tested or not decided. Its reason needs no label. */
-        SHORTFALL;
+        SHORTFALL,
+        /** A run of a campaign ended without a verdict. Like all that follow, its reason needs no label. */
+        NO_VERDICT,
+        /** Other runs on the same machine may have made a run miss a deadline. */
+        STARVED,
+        /** A run of a campaign may have found something that it could not report. */
+        LOST_RESULT,
+        /** A campaign has not shown that it can detect a seeded bug. */
+        NO_CANARY,
+        /** A campaign has more inconclusive runs than it tolerates, or a target without any other. */
+        INCONCLUSIVE_RUNS;
 
         /** Returns the name in files and messages. */
         public String id() {
@@ -48,6 +58,6 @@ public record Problem(Kind kind, String reason, Optional<String> after) {
 
     /** Returns the reason, labeled with its kind. */
     public String describe() {
-        return kind == Kind.SHORTFALL ? reason : kind.id() + ": " + reason;
+        return kind.compareTo(Kind.SHORTFALL) >= 0 ? reason : kind.id() + ": " + reason;
     }
 }

@@ -87,15 +87,6 @@ public record Result(
         return accepted ? "accepted" : verdict.id();
     }
 
-    /**
-     * Returns this result as a campaign presents it. Its files call it {@code accepted} only if it lists failures that
-     * the reference has too, and {@code valid} if all are in the baseline.
-     */
-    public Result ofCampaign(boolean listsOld) {
-        return new Result(
-                verdict, verdict == Verdict.VALID && listsOld, reason, assessment, findings, observed, attribution);
-    }
-
     /** Returns what follows the status, such as {@code without disk faults}; may be empty. */
     public String qualifier() {
         // A violation stands whatever else was checked.

@@ -1,12 +1,12 @@
 package io.schism.results.spi.store;
 
-import io.schism.results.spi.verdict.Assessment;
-import io.schism.results.spi.format.StoredVerdict;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.results.spi.format.StoredCards;
 import io.schism.results.spi.format.StoredFailure;
+import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.util.Locale;
 
@@ -74,7 +74,8 @@ public final class VerdictFormats {
 
     /** Returns the record of the three results. */
     public static StoredVerdict.Results stored(Assessment results) {
-        return new StoredVerdict.Results(stored(results.safety()), stored(results.limits()), stored(results.completeness()));
+        return new StoredVerdict.Results(
+                stored(results.safety()), stored(results.limits()), stored(results.completeness()));
     }
 
     private static StoredVerdict.Result stored(Assessment.Result result) {

@@ -81,6 +81,27 @@ public final class Judge {
         return of(findings, problems, Scope.EMPTY, reason.orElse(ifValid));
     }
 
+    /** The words of a campaign's result, which count its failures where those of a run quote one. */
+    public record Reasons(String summary, String safety, String limits, String completeness) {}
+
+    /**
+     * Judges a campaign. It is accepted only if it has an old finding, and simply valid if all are in the baseline.
+     *
+     * @param newHarm whether an old finding counts against it, because no earlier campaign has seen its harm
+     */
+    public static Result campaign(
+            List<Finding> findings, boolean newHarm, List<Problem> problems, Scope scope, Reasons reasons) {
+        Result whole = of(findings, problems, scope, reasons.summary);
+        Assessment parts = whole.assessment();
+        Assessment results = new Assessment(
+                new Assessment.Result(newHarm ? INVALID : parts.safety().verdict(), reasons.safety),
+                new Assessment.Result(parts.limits().verdict(), reasons.limits),
+                new Assessment.Result(parts.completeness().verdict(), reasons.completeness));
+        Verdict verdict = results.verdict();
+        boolean accepted = verdict == VALID && findings.stream().anyMatch(finding -> finding.status() == Status.OLD);
+        return new Result(verdict, accepted, reasons.summary, results, findings, whole.observed(), whole.attribution());
+    }
+
     /**
      * Judges advice, whose verdict comes from the user's requirements and not from its findings. The scope can still
      * make it unknown.

@@ -3,17 +3,17 @@ package io.schism.nightly.internal.assess;
 import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
+import io.schism.nightly.internal.store.Diagnoses;
 import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The verdict of a campaign (the runs made by {@code nightly}), with its failures grouped and compared with the
- * baseline and with earlier campaigns. Immutable.
+ * The result of a campaign (the runs made by {@code nightly}). It groups the failures, compares them with the baseline
+ * and with earlier campaigns, and has the {@link Judge} decide. Immutable.
  */
 public final class CampaignAssessment {
     private final String name;
@@ -43,6 +43,7 @@ public final class CampaignAssessment {
     private final List<TargetChange> changes;
     private final CampaignScope scope;
     private final Completeness completeness;
+    private final Result result;
 
     /** Assesses the runs that are now in the campaign's directory. */
     public CampaignAssessment(CampaignDirectory campaign, EarlierCampaigns earlier, CampaignScope scope, Gate gate) {
@@ -70,18 +71,16 @@ public final class CampaignAssessment {
         Optional<String> missing = Stream.concat(undecided.or(scope::shortfall).stream(), earlier.warnings().stream())
                 .reduce((some, next) -> some + "; " + next);
         this.completeness = new Completeness(directory, all, missing, gate.maxUnknown());
-    }
 
-    /**
-     * Returns invalid if a failure is not accepted by the baseline, or else unknown if the campaign is incomplete, or
-     * else valid.
-     */
-    public Verdict verdict() {
-        return assessment().verdict();
+        List<Problem> problems = completeness.problems();
+        boolean complete = problems.isEmpty();
+        var reasons = new Judge.Reasons(
+                summarize(complete), describeSafety(complete), describeLimits(), completeness.describe());
+        this.result = Judge.campaign(findings(), failsOnNewHarm(), problems, scope.tested(), reasons);
     }
 
     /** Returns the reason for the verdict, in one line. */
-    public String reason() {
+    private String summarize(boolean complete) {
         List<FindingCard> regressions = regressions();
         String all =
                 Formats.count(runs.stream().map(CampaignRun::purpose).distinct().count(), "run");
@@ -91,12 +90,11 @@ public final class CampaignAssessment {
                     + regressions.get(0).reason();
         }
         List<String> clauses = new ArrayList<>();
-        Assessment.Result complete = completeness.result();
         if (!survey.newHarm().isEmpty()) {
             clauses.add(describeNewHarm());
         }
-        if (complete.verdict() != Verdict.VALID) {
-            clauses.add(complete.reason());
+        if (!complete) {
+            clauses.add(completeness.describe());
         }
         if (survey.newHarm().isEmpty() && rejected().isEmpty() && unclassified.isEmpty() && !runs.isEmpty()) {
             clauses.add(
@@ -104,10 +102,10 @@ public final class CampaignAssessment {
                             ? "no new failure in " + all + ", but " + describeOldFailures()
                             : (kinds.isEmpty() ? "no failures in " : "only accepted failures in ") + all);
         }
-        if (complete.verdict() == Verdict.VALID && !completeness.groups().isEmpty()) {
-            clauses.add(complete.reason());
+        if (complete && !completeness.groups().isEmpty()) {
+            clauses.add(completeness.describe());
         }
-        if (complete.verdict() == Verdict.VALID && !scope.omitted().isEmpty()) {
+        if (complete && !scope.omitted().isEmpty()) {
             long episodes = CampaignMetrics.episodes(runs);
             clauses.add("a short campaign, with " + (episodes == 0 ? "" : Formats.count(episodes, "episode") + " and ")
                     + "partial coverage");
@@ -131,18 +129,17 @@ public final class CampaignAssessment {
 
     /**
      * Returns the campaign's result, with one finding for each id, target and status of its runs' failures, and for each
-     * cause that a search has continued past. What only earlier campaigns saw is not among them. Only old
-     * failures make it {@code accepted}; one whose failures are all in the baseline is valid.
+     * cause that a search has continued past. What only earlier campaigns saw is not among them.
      */
     public Result result() {
-        return Judge.ofAdvice(verdict(), reason(), findings(), scope.tested()).ofCampaign(survey.hasOld());
+        return result;
     }
 
     private List<Finding> findings() {
         List<Finding> passedOver = runs.stream()
-                .flatMap(run -> Stream.concat(
-                        run.oldFindings().stream().map(run::findingOf),
-                        run.undecidedFindings().stream().map(run::findingOf)))
+                .flatMap(run -> Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
+                        .map(listed ->
+                                Sighting.passedOver(directory, run, listed).finding()))
                 .sorted(Finding.WORST_FIRST)
                 .toList();
         return Stream.concat(
@@ -151,31 +148,25 @@ public final class CampaignAssessment {
                 .toList();
     }
 
-    /** Returns the three separate results. */
-    public Assessment assessment() {
+    private String describeSafety(boolean complete) {
         List<FindingCard> violations = kinds.stream()
                 .filter(kind -> !kind.failure().exceedsLimit() && !kind.undecided())
                 .toList();
-        List<FindingCard> exceeded =
-                kinds.stream().filter(kind -> kind.failure().exceedsLimit()).toList();
-        Assessment.Result complete = completeness.result();
-        Assessment.Result safety = result(
-                violations,
-                "violation",
-                kinds.size() == exceeded.size() && !survey.hasOld() && unclassified.isEmpty()
-                        ? "no violations"
-                        : "no violation known to be new");
-        if (safety.verdict() == Verdict.VALID && failsOnNewHarm()) {
-            safety = new Assessment.Result(Verdict.INVALID, describeNewHarm());
+        boolean none = kinds.stream().allMatch(kind -> kind.failure().exceedsLimit())
+                && !survey.hasOld()
+                && unclassified.isEmpty();
+        String counted = count(violations, "violation", none ? "no violations" : "no violation known to be new");
+        if (!violations.stream().allMatch(FindingCard::accepted)) {
+            return counted;
         }
-        if (safety.verdict() == Verdict.VALID && complete.verdict() != Verdict.VALID) {
-            safety = new Assessment.Result(Verdict.UNKNOWN, safety.reason() + " in what was tested");
-        }
-        boolean limited = runs.stream().anyMatch(CampaignAssessment::hasLimits);
-        return new Assessment(
-                safety,
-                result(exceeded, "exceeded limit", limited ? "no limit was exceeded" : "no limits were set"),
-                complete);
+        return failsOnNewHarm() ? describeNewHarm() : counted + (complete ? "" : " in what was tested");
+    }
+
+    private String describeLimits() {
+        return count(
+                kinds.stream().filter(kind -> kind.failure().exceedsLimit()).toList(),
+                "exceeded limit",
+                runs.stream().anyMatch(CampaignAssessment::hasLimits) ? "no limit was exceeded" : "no limits were set");
     }
 
     public static boolean hasLimits(CampaignRun run) {
@@ -183,18 +174,14 @@ public final class CampaignAssessment {
                 || run.failures().stream().anyMatch(Failure::exceedsLimit);
     }
 
-    private static Assessment.Result result(List<FindingCard> found, String noun, String none) {
+    private static String count(List<FindingCard> found, String noun, String none) {
         long accepted = found.stream().filter(FindingCard::accepted).count();
         long rejected = found.size() - accepted;
         if (rejected > 0) {
-            return new Assessment.Result(
-                    Verdict.INVALID,
-                    Formats.count(rejected, "kind") + " of " + noun + " not in the baseline"
-                            + (accepted == 0 ? "" : ", " + accepted + " accepted"));
+            return Formats.count(rejected, "kind") + " of " + noun + " not in the baseline"
+                    + (accepted == 0 ? "" : ", " + accepted + " accepted");
         }
-        return new Assessment.Result(
-                Verdict.VALID,
-                accepted == 0 ? none : "only " + Formats.count(accepted, "accepted kind") + " of " + noun);
+        return accepted == 0 ? none : "only " + Formats.count(accepted, "accepted kind") + " of " + noun;
     }
 
     /** Returns whether harm that no earlier campaign saw makes this one invalid. */
@@ -254,7 +241,7 @@ public final class CampaignAssessment {
 
     /** Returns whether this or an earlier campaign has found what an old failure needs. */
     private boolean isShrunk(FindingCard kind) {
-        Anomaly effect = kind.representative().effectOf(kind.failure());
+        Anomaly effect = Diagnoses.effectOf(kind.representative(), kind.failure());
         return survey.causes().stream()
                 .flatMap(cause -> cause.symptoms().stream())
                 .map(CauseView.Symptom::example)

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.assess;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
+import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.result.Finding;
@@ -133,16 +134,17 @@ public record CauseView(String software, boolean newHarm, boolean accepted, List
         new TreeMap<>(by(each -> each.run().target(), sightings)).forEach((target, own) -> {
             long opportunities = runs.stream()
                     .filter(run -> run.target().equals(target) && (!run.regression() || run.hasFailure()))
-                    .mapToLong(CampaignRun::opportunities)
+                    .mapToLong(run -> run.exploration() ? CampaignMetrics.episodes(List.of(run)) : 1)
                     .sum();
-            long occurrences = own.get(0).run().exploration()
+            boolean searched = own.get(0).run().exploration();
+            long occurrences = searched
                     ? own.stream().mapToLong(each -> each.finding().episodes()).sum()
                     : own.stream()
                             .map(each -> each.run().directory())
                             .distinct()
                             .count();
-            rates.add(Formats.count(occurrences) + " of "
-                    + Formats.count(opportunities, own.get(0).run().unit()) + " on " + target);
+            rates.add(Formats.count(occurrences) + " of " + Formats.count(opportunities, searched ? "episode" : "run")
+                    + " on " + target);
         });
         return String.join("; ", rates);
     }

@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.assess;
 
 import io.schism.base.spi.text.Formats;
-import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.Purpose;
-import io.schism.results.spi.verdict.Assessment.Result;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Problem.Kind;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides whether a campaign tested enough for the absence of failures to count. Immutable. */
+/** Finds the problems that keep the absence of failures in a campaign from counting. Immutable. */
 public final class Completeness {
     /** The percentage of inconclusive runs above which a campaign is unknown even if the reference shares them. */
     private static final double MAX_UNKNOWN_ON_BOTH = 25;
@@ -49,19 +49,30 @@ public final class Completeness {
         this.maxUnknown = maxUnknown;
     }
 
-    public Result result() {
-        List<String> clauses = new ArrayList<>();
-        shortfall().ifPresent(clauses::add);
-        canaryProblem().ifPresent(clauses::add);
-        describeLosses().ifPresent(clauses::add);
+    /** Returns the problems, the most fundamental first; none if the campaign is complete. */
+    public List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        shortfall().ifPresent(reason -> problems.add(new Problem(Kind.SHORTFALL, reason)));
+        canaryProblem().ifPresent(reason -> problems.add(new Problem(Kind.NO_CANARY, reason)));
+        describeLosses().ifPresent(reason -> problems.add(new Problem(Kind.LOST_RESULT, reason)));
         if (hasUnresolvedStall()) {
-            clauses.add("a run stalled beside others, and has no conclusive retry; lower --jobs");
+            problems.add(new Problem(
+                    Kind.STARVED, "a run stalled beside others, and has no conclusive retry; lower --jobs"));
         }
-        boolean complete = clauses.isEmpty() && tolerated();
-        if (complete || !groups().isEmpty()) {
+        if (!fewInconclusive()) {
+            problems.add(new Problem(Kind.INCONCLUSIVE_RUNS, describeRuns()));
+        }
+        return problems;
+    }
+
+    /** Lists the {@link #problems}, and counts the inconclusive runs. */
+    String describe() {
+        List<String> clauses =
+                new ArrayList<>(problems().stream().map(Problem::reason).toList());
+        if (fewInconclusive() && (clauses.isEmpty() || runs.stream().anyMatch(CampaignRun::inconclusive))) {
             clauses.add(describeRuns());
         }
-        return new Result(complete ? Verdict.VALID : Verdict.UNKNOWN, String.join("; ", clauses));
+        return String.join("; ", clauses);
     }
 
     /** Describes the requested work that was not done. */
@@ -80,8 +91,8 @@ public final class Completeness {
                 + canaries.stream()
                         .filter(CampaignRun::inconclusive)
                         .findFirst()
-                        .map(run -> " (it was " + run.status() + ": "
-                                + run.findings().reason() + ")")
+                        .map(run ->
+                                " (it was " + run.status() + ": " + run.result().reason() + ")")
                         .orElse(""));
     }
 
@@ -102,15 +113,18 @@ public final class Completeness {
         return runs.size() - lastAttempts.size();
     }
 
-    /** Returns whether few enough runs are unknown, and every target had a conclusive run. */
+    /** Returns whether the {@link #unknown} runs are no problem. */
     public boolean tolerated() {
+        return fewInconclusive() && describeLosses().isEmpty() && !hasUnresolvedStall();
+    }
+
+    /** Returns whether few enough runs are unknown, and every target had a conclusive run. */
+    private boolean fewInconclusive() {
         // A user who tolerates no inconclusive run gets no allowance either.
         double maxInTotal = maxUnknown == 0 ? 0 : Math.max(maxUnknown, MAX_UNKNOWN_ON_BOTH);
         return (unknown().size() - unknownOnBoth()) * 100.0 <= maxUnknown * lastAttempts.size()
                 && (unknown().size() + intermittent()) * 100.0 <= maxInTotal * lastAttempts.size()
-                && undecidedTargets().isEmpty()
-                && describeLosses().isEmpty()
-                && !hasUnresolvedStall();
+                && undecidedTargets().isEmpty();
     }
 
     /** Names the runs whose result was lost. Each may have seen a violation, so none is tolerated. */
@@ -121,7 +135,7 @@ public final class Completeness {
         return lost.stream()
                 .findFirst()
                 .map(first -> "a result of " + first.workload() + " on " + first.target() + " was lost"
-                        + (first.inconclusive() ? " (" + first.findings().incomplete() + ")" : " in a trial")
+                        + (first.inconclusive() ? " (" + first.incomplete() + ")" : " in a trial")
                         + (lost.size() == 1 ? "" : ", and " + (lost.size() - 1) + " more"));
     }
 
@@ -129,8 +143,8 @@ public final class Completeness {
     private boolean hasUnresolvedStall() {
         List<Purpose> open = unknown().stream().map(CampaignRun::purpose).toList();
         return runs.stream()
-                .anyMatch(run -> open.contains(run.purpose())
-                        && !run.findings().starved().isEmpty());
+                .anyMatch(run ->
+                        open.contains(run.purpose()) && !run.doubts().starved().isEmpty());
     }
 
     /** Counts the runs that needed more than one retry, so that repeated attempts cannot hide an unreliable build. */
@@ -158,7 +172,7 @@ public final class Completeness {
         int unknown = unknown().size();
         int retries = retries();
         long starved = runs.stream()
-                .flatMap(run -> run.findings().starved().stream())
+                .flatMap(run -> run.doubts().starved().stream())
                 .mapToLong(Failure::count)
                 .sum();
         return unknown + " of " + Formats.count(lastAttempts.size(), "run") + " inconclusive"
@@ -187,15 +201,15 @@ public final class Completeness {
     public List<Group> groups() {
         Set<Purpose> unknown = unknown().stream().map(CampaignRun::purpose).collect(Collectors.toSet());
         Function<CampaignRun, List<String>> groupKey =
-                run -> run.explanation().obstacles().isEmpty()
-                        ? List.of(run.findings().incomplete())
-                        : run.explanation().obstacles();
+                run -> run.doubts().obstacles().isEmpty()
+                        ? List.of(run.incomplete())
+                        : run.doubts().obstacles();
         Map<List<String>, List<CampaignRun>> groups = runs.stream()
                 .filter(CampaignRun::inconclusive)
                 .collect(Collectors.groupingBy(groupKey, LinkedHashMap::new, Collectors.toList()));
         return groups.values().stream()
                 .map(group -> new Group(
-                        group.get(0).findings().incomplete(),
+                        group.get(0).incomplete(),
                         group.size(),
                         group.stream()
                                 .filter(run -> !unknown.contains(run.purpose()))

@@ -4,6 +4,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.page.Page;
@@ -107,12 +108,12 @@ public record FindingCard(
                     all,
                     Comparator.comparing((Occurrence each) -> reproducer(directory, each.run, each.decision.id())
                                     .isEmpty())
-                            .thenComparing(each -> !each.run.hasAllFiles(directory))
+                            .thenComparing(each -> !RunLinks.hasAllFiles(directory, each.run))
                             .thenComparing(each -> !leads(each.run, each.decision.id()))
                             .thenComparing(each -> !Files.isDirectory(
-                                    directory.resolve(each.run.directory()).resolve(CampaignRun.DATA)))
-                            .thenComparing(
-                                    each -> each.run.explanation().cause().isEmpty())
+                                    directory.resolve(each.run.directory()).resolve(RunLinks.DATA)))
+                            .thenComparing(each ->
+                                    each.run.explanation().cause().description().isEmpty())
                             .thenComparing(each -> each.run.request().faults().size())
                             .thenComparing(each -> each.run.duration()));
             CampaignRun representative = best.run;
@@ -138,7 +139,9 @@ public record FindingCard(
             KnownBug entry = gate.baseline().find(id).orElse(null);
             Optional<Path> reproducer = reproducer(directory, representative, id);
             kinds.add(new FindingCard(
-                    representative.findingOf(decision).withReproducer(reproducer),
+                    Sighting.decided(directory, representative, decision)
+                            .finding()
+                            .withReproducer(reproducer),
                     representative,
                     new Occurrences(
                             workloads,
@@ -181,7 +184,7 @@ public record FindingCard(
                 .filter(card -> card.id().equals(decision.id()))
                 .findFirst();
         List<String> events = new ArrayList<>(stored.map(Failure.Card::events).orElse(List.of()));
-        Path data = directory.resolve(run.directory()).resolve(CampaignRun.DATA);
+        Path data = directory.resolve(run.directory()).resolve(RunLinks.DATA);
         if (Files.isDirectory(data)) {
             events.add("The nodes' data is in " + RunLinks.fromWorkingDirectory(data) + ".");
         }
@@ -201,8 +204,8 @@ public record FindingCard(
 
     /** Returns the reproducer of a failure in a run, relative to the campaign's directory. */
     private static Optional<Path> reproducer(Path directory, CampaignRun run, String id) {
-        return run.reproducer()
-                .or(() -> Optional.of(Path.of(run.directory(), CampaignRun.shrunkFile(id)))
+        return RunLinks.schedule(run)
+                .or(() -> Optional.of(Path.of(run.directory(), RunLinks.shrunkFile(id)))
                         .filter(file -> !run.directory().isEmpty() && Files.isRegularFile(directory.resolve(file))));
     }
 
@@ -288,7 +291,7 @@ public record FindingCard(
         return card.events().isEmpty()
                         && leads(representative, id())
                         && !failure().exceedsLimit()
-                ? representative.explanation().cause()
+                ? representative.explanation().cause().description()
                 : "";
     }
 
@@ -296,7 +299,7 @@ public record FindingCard(
     String knownBugNote() {
         boolean definedByUser =
                 entry != null && !entry.builtin() && !entry.matches().isEmpty();
-        CampaignRun.Explanation known = representative.explanation();
+        Explanation.Cause known = representative.explanation().cause();
         return "Recognized as " + bug()
                 + (known.bug().equals(bug())
                         ? ": " + known.reason()
@@ -320,7 +323,7 @@ public record FindingCard(
     public String withCaveat(String text) {
         return entry == null
                 ? text
-                : entry.withCaveat(text, representative.explanation().version());
+                : entry.withCaveat(text, representative.explanation().build().version());
     }
 
     /** Describes the entry in the baseline; empty if there is none. */

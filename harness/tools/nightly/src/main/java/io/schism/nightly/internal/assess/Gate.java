@@ -1,21 +1,23 @@
 package io.schism.nightly.internal.assess;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.secret.Secrets;
-import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The rules by which a campaign passes or fails. Immutable.
+ * The terms under which a campaign and its runs are {@linkplain Judge judged}. Immutable.
  *
  * @param baseline the accepted failures
  * @param today the day with which the expiry dates of the baseline are compared
@@ -31,45 +33,54 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
 
     /** Returns one decision for each fingerprint of a run; for a canary, only of system failures. */
     public List<Decision> decide(CampaignRun run) {
-        return verdict(run).decisions();
+        return baseline.decide(
+                run.target(),
+                !run.explanation().build().custom(),
+                run.execution().verifiedFaults(),
+                Failure.chronological(run.unexpectedFailures()),
+                today);
     }
 
     /** Returns the id of a decision on a run, with the {@linkplain KnownBug#caveat caveat} of its baseline entry. */
     public String label(Decision decision, CampaignRun run) {
         return baseline.find(decision.id())
-                .map(entry -> entry.withCaveat(decision.id(), run.explanation().version()))
+                .map(entry -> entry.withCaveat(
+                        decision.id(), run.explanation().build().version()))
                 .orElse(decision.id());
     }
 
-    private RunVerdict verdict(CampaignRun run) {
-        List<Failure> failures = Failure.chronological(run.unexpectedFailures());
-        return RunVerdict.of(
-                run.result(),
-                baseline.decide(
-                        run.target(),
-                        !run.explanation().customBuild(),
-                        run.execution().verifiedFaults(),
-                        failures,
-                        today),
-                run.execution().failedFast());
+    private List<Finding> findings(CampaignRun run) {
+        return decide(run).stream()
+                .map(it -> Finding.of(
+                        it.id(), run.tested(), it.status(), it.reason(), it.failures(), it.hasConsequences()))
+                .toList();
+    }
+
+    /** Returns why the accepted failures of a run may hide others. */
+    private Optional<Problem> doubt(CampaignRun run) {
+        return Judge.doubt(findings(run), run.execution().failedFast()).map(Problem::shortfall);
     }
 
     /** Returns the {@linkplain CampaignRun#status status} of a run, but not {@code invalid} if all is accepted. */
     public String status(CampaignRun run) {
-        if (run.hasFailure()) {
-            return verdict(run).status();
-        }
-        return run.verdict() == Verdict.VALID && !run.oldFindings().isEmpty() ? "accepted" : run.status();
+        List<Finding> findings = Stream.concat(findings(run).stream(), run.oldFindings().stream())
+                .toList();
+        List<Problem> problems =
+                Stream.concat(run.problems().stream(), doubt(run).stream()).toList();
+        return findings.isEmpty()
+                ? run.status()
+                : Judge.of(findings, problems, run.scope(), run.result().reason())
+                        .status();
     }
 
     /**
      * Returns the run as it counts under this gate. A run with only accepted failures is inconclusive if there is
-     * {@linkplain RunVerdict#doubt doubt} about others, as when the baseline is added on merging or resuming.
+     * {@linkplain Judge#doubt doubt} about others, as when the baseline is added on merging or resuming.
      */
     public CampaignRun assess(CampaignRun run) {
         return run.canary() || run.inconclusive()
                 ? run
-                : verdict(run).doubt().map(run::inconclusiveBecause).orElse(run);
+                : doubt(run).map(run::with).orElse(run);
     }
 
     /**

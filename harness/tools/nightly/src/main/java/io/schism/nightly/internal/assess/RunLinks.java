@@ -9,7 +9,34 @@ import java.util.Optional;
 
 /** Names the commands and files that lead from a campaign to one of its runs. */
 public final class RunLinks {
+    /** The directory in which a run keeps the data of its nodes. */
+    public static final String DATA = "data";
+
+    /** The report in the directory of a run. */
+    public static final String REPORT = "report.html";
+
     private RunLinks() {}
+
+    /** Returns the schedule of a failed search, relative to the campaign's directory. */
+    public static Optional<Path> schedule(CampaignRun run) {
+        return Optional.of(Path.of(run.directory(), "reproducer.schedule"))
+                .filter(_ -> run.exploration()
+                        && run.hasFailure()
+                        && !run.directory().isEmpty());
+    }
+
+    /** Returns the file in which {@code schism shrink} stores the reproducer of a failure, relative to its run. */
+    public static String shrunkFile(String id) {
+        return "shrunk/reproducer-" + id.replaceAll("[^\\w-]", "-") + ".yaml";
+    }
+
+    /** Returns whether the directory of a run, in that of a campaign, holds more than a summary. */
+    public static boolean hasAllFiles(Path directory, CampaignRun run) {
+        return run.trustedDirectory()
+                .map(directory::resolve)
+                .filter(files -> Files.exists(files.resolve("history.jsonl")) || Files.exists(files.resolve("nodes")))
+                .isPresent();
+    }
 
     /**
      * Returns the command that replays a reproducer, or else the run if it has failed, or else repeats the run.
@@ -27,7 +54,7 @@ public final class RunLinks {
                         Optional.of(run.request().plugin()).filter(plugin -> !plugin.isEmpty()),
                         run.request().test(),
                         fromWorkingDirectory(path))
-                + (reproducer.isEmpty() || reproducer.equals(run.reproducer())
+                + (reproducer.isEmpty() || reproducer.equals(schedule(run))
                         ? CommandLine.referenceFor(run.request().test(), run.failures())
                         : "");
     }
@@ -35,9 +62,8 @@ public final class RunLinks {
     /** Returns the link to the report of a run; empty if it has none, or if its shard has sent only its summary. */
     public static String report(Path directory, CampaignRun run) {
         Path files = directory.resolve(run.directory());
-        boolean summarized =
-                Files.exists(files.resolve("run.json")) && !Files.exists(files.resolve(CampaignRun.REPORT));
-        return run.directory().isEmpty() || summarized ? "" : run.directory() + "/" + CampaignRun.REPORT;
+        boolean summarized = Files.exists(files.resolve("run.json")) && !Files.exists(files.resolve(REPORT));
+        return run.directory().isEmpty() || summarized ? "" : run.directory() + "/" + REPORT;
     }
 
     /** Returns the command that describes a bug of the catalog. Unlike a path of the manual, it works anywhere. */

@@ -1,10 +1,14 @@
 package io.schism.nightly.internal.assess;
 
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.check.Harm;
+import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
+import io.schism.nightly.internal.store.Diagnoses;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.Needs;
+import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
@@ -45,18 +49,51 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
      */
     record Precedent(String system, boolean otherSettings, String bug, List<Anomaly> anomalies) {}
 
+    /** Completes the finding of those failures of a run that share an id with what the run has diagnosed. */
+    static Sighting decided(Path campaign, CampaignRun run, Decision decision) {
+        List<Failure> worstFirst = decision.failures().stream()
+                .sorted(Comparator.comparing(failure -> ClientHarm.of(Diagnoses.effectOf(run, failure))))
+                .toList();
+        List<Anomaly> effects = worstFirst.stream()
+                .map(failure -> Diagnoses.effectOf(run, failure))
+                .toList();
+        Harm harm = ClientHarm.rankOf(effects.get(0));
+        Finding diagnosed = Finding.of(
+                        decision.id(),
+                        run.tested(),
+                        decision.status(),
+                        decision.reason(),
+                        decision.failures(),
+                        decision.hasConsequences())
+                .restated(
+                        decision.status(), harm, decision.failures(), effects, 1, Diagnoses.of(run, worstFirst.get(0)));
+        return new Sighting(campaign, run, diagnosed.at(decision.id(), run.tested(), RunLinks.schedule(run)));
+    }
+
+    /** Completes a finding that a run has {@linkplain Finding#passedOver passed over} with its id and its target. */
+    static Sighting passedOver(Path campaign, CampaignRun run, Finding listed) {
+        Failure lead = listed.lead();
+        Failure failure = new Failure(run.workload(), lead.anomaly(), lead.bug(), lead.count(), lead.message())
+                .withComparison(lead.comparison());
+        Optional<Path> schedule = Optional.of(listed.reproducerName())
+                .filter(name -> name.matches("\\w[\\w./-]*"))
+                .map(name -> Path.of(run.directory(), name));
+        Finding named = listed.at(Fingerprint.of(run.target(), failure), run.tested(), schedule);
+        return new Sighting(
+                campaign, run, named.restated(listed.status(), ClientHarm.rankOf(listed.anomaly()), failure));
+    }
+
     /**
      * Returns all findings of a run: the old ones of a search, one for each decision, and then the others. A broken
      * rule of Raft that a release is excused for counts as accepted.
      */
     static Stream<Sighting> in(Path campaign, CampaignRun run, Gate gate) {
         return Stream.of(
-                        run.oldFindings().stream().map(run::findingOf),
-                        gate.decide(run).stream().map(run::findingOf),
-                        run.excusedFindings().stream().map(run::findingOf),
-                        run.undecidedFindings().stream().map(run::findingOf))
-                .flatMap(findings -> findings)
-                .map(finding -> new Sighting(campaign, run, finding));
+                        run.oldFindings().stream().map(listed -> passedOver(campaign, run, listed)),
+                        gate.decide(run).stream().map(decision -> decided(campaign, run, decision)),
+                        run.excusedFindings().stream().map(listed -> passedOver(campaign, run, listed)),
+                        run.undecidedFindings().stream().map(listed -> passedOver(campaign, run, listed)))
+                .flatMap(sightings -> sightings);
     }
 
     /** Returns whether this is a violation that does not count against the tested build. */
@@ -71,30 +108,19 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
     /** Returns the failure that has its {@link #anomaly}. */
     public Failure worst() {
         return finding.failures().stream()
-                .filter(failure -> run.effectOf(failure).equals(anomaly()))
+                .filter(failure -> Diagnoses.effectOf(run, failure).equals(anomaly()))
                 .findFirst()
                 .orElse(finding.lead());
     }
 
     /** Returns this sighting, and one for each of its other anomalies, of which it has no schedule. */
     Stream<Sighting> perAnomaly() {
+        List<Failure> cause = List.of(worst().withMessage("It came with this failure: " + worst().message()));
         Stream<Sighting> others = finding.anomalies().stream()
                 .skip(1)
-                .map(other -> new Finding(
-                        finding.id(),
-                        finding.target(),
-                        status(),
-                        ClientHarm.rankOf(other),
-                        List.of(worst().withMessage("It came with this failure: " + worst().message())),
-                        Optional.empty(),
-                        List.of(other),
-                        1,
-                        finding.diagnosis(),
-                        0,
-                        finding.caveat(),
-                        finding.reason(),
-                        false))
-                .map(other -> new Sighting(campaign, run, other));
+                .map(other -> finding.restated(
+                        status(), ClientHarm.rankOf(other), cause, List.of(other), 1, finding.diagnosis()))
+                .map(other -> new Sighting(campaign, run, other.withReproducer(Optional.empty())));
         return Stream.concat(Stream.of(this), others);
     }
 

@@ -93,8 +93,8 @@ public record Survey(
     /** Returns the failures that searches in lock-step have left undecided. */
     static List<CauseView> undecided(Path directory, List<CampaignRun> runs) {
         List<Sighting> sightings = runs.stream()
-                .flatMap(run -> run.undecidedFindings().stream()
-                        .map(listed -> new Sighting(directory, run, run.findingOf(listed))))
+                .flatMap(run ->
+                        run.undecidedFindings().stream().map(listed -> Sighting.passedOver(directory, run, listed)))
                 .toList();
         return Finding.group(sightings, Sighting::finding).stream()
                 .map(group -> CauseView.of(group, Optional.empty(), directory, runs))

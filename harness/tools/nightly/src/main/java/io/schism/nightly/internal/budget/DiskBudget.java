@@ -6,6 +6,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.EarlierFailures.FailedRun;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.RunLinks;
 import io.schism.nightly.internal.shrink.RunShrinker;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -65,7 +66,7 @@ public final class DiskBudget {
             "verdict.json",
             "faults.jsonl",
             "roles.jsonl",
-            CampaignRun.REPORT,
+            RunLinks.REPORT,
             ChangeReport.FILE,
             ReferenceComparison.FILE);
 
@@ -160,7 +161,7 @@ public final class DiskBudget {
                     .toList();
             Predicate<Path> due = run -> earlierRuns().rejected.contains(run) == rejected && !spared.contains(run);
             // Most campaigns have already been pruned, and their records need not be read again.
-            if (!done.add(List.of(night.getKey(), rejected, kept.test(CampaignRun.REPORT), spared))
+            if (!done.add(List.of(night.getKey(), rejected, kept.test(RunLinks.REPORT), spared))
                     || !hasFilesToPrune(night.getKey(), due, kept)) {
                 continue;
             }
@@ -298,7 +299,7 @@ public final class DiskBudget {
     public void releaseData(CampaignRun run) {
         Optional<OwnedRun> owned = run.trustedDirectory()
                 .filter(path ->
-                        Files.exists(campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA)))
+                        Files.exists(campaignDirectory.path().resolve(path).resolve(RunLinks.DATA)))
                 .flatMap(path -> owned(campaignDirectory, path));
         try {
             if (owned.isPresent() && !owned.get().isLive(true)) {

@@ -12,6 +12,7 @@ import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shrink.RunShrinker;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Diagnoses;
 import io.schism.nightly.internal.triage.CampaignFindings;
 import io.schism.nightly.internal.triage.FailingRun;
 import io.schism.results.spi.spec.Need;
@@ -135,8 +136,8 @@ final class CampaignShrinker {
         campaignDirectory.runs().stream()
                 .filter(run::isSameAttempt)
                 .findFirst()
-                .map(recorded -> recorded.withNeeds(
-                        id, before -> new Needs(faults, before.settings(), minimal && before.ownSettings())))
+                .map(recorded -> Diagnoses.withNeeds(
+                        recorded, id, before -> new Needs(faults, before.settings(), minimal && before.ownSettings())))
                 .ifPresent(campaignDirectory::update);
     }
 

@@ -12,15 +12,17 @@ import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
-import io.schism.nightly.internal.store.CampaignRun.Explanation;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.nightly.internal.store.Purpose;
 import io.schism.nightly.internal.store.Rollouts;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestFile;
@@ -140,17 +142,17 @@ record FinishedRun(
                                 .orElse(""),
                         metrics,
                         Baseline.verifiedLabels(
-                                stored.map(RunDirectory::readFaults).orElse(List.of())),
-                        result.map(CampaignMetrics::gaps).orElse(List.of())),
-                new RunFindings(
-                        verdict(failures, stored.isPresent() && incomplete.isEmpty()),
-                        outcome.reason(),
+                                stored.map(RunDirectory::readFaults).orElse(List.of()))),
+                resultOf(
                         failures,
-                        incomplete.orElse("")),
+                        incomplete,
+                        stored.isPresent(),
+                        result.map(RunScope::of).orElse(Scope.EMPTY)),
                 stored.filter(found -> !(purpose instanceof Purpose.Canary))
-                        .map(found -> initial.sha256().isEmpty()
-                                ? Explanation.of(found)
-                                : Explanation.of(found, initial.description()))
+                        .map(found -> Explanation.of(
+                                found,
+                                Optional.of(initial.description())
+                                        .filter(_ -> !initial.sha256().isEmpty())))
                         .map(found -> diagnosed(found, stored.get(), result, failures, plugins))
                         .orElse(Explanation.NONE)
                         .withObstacles(result.map(Assessment::obstacles).orElse(List.of())));
@@ -188,14 +190,19 @@ record FinishedRun(
                 .toList();
     }
 
-    private @Nullable Verdict verdict(List<Failure> failures, boolean complete) {
-        if (outcome.verdict() == null) {
-            return null;
-        }
-        if (!failures.isEmpty() || outcome.verdict() == Verdict.INVALID) {
-            return Verdict.INVALID;
-        }
-        return complete ? Verdict.VALID : Verdict.UNKNOWN;
+    /** A violation that the process has reported stands without its files. The absence of one does not. */
+    private Result resultOf(List<Failure> stored, Optional<String> incomplete, boolean hasFiles, Scope scope) {
+        List<Failure> failures = stored.isEmpty() && outcome.verdict() == Verdict.INVALID
+                ? List.of(CampaignRun.unidentifiedFailure(outcome.reason()))
+                : stored;
+        Problem.Kind kind = outcome.verdict() == null ? Problem.Kind.NO_VERDICT : Problem.Kind.SHORTFALL;
+        boolean unproven = outcome.verdict() == null || (failures.isEmpty() && !hasFiles);
+        List<Problem> problems = incomplete
+                .or(() -> Optional.of(outcome.reason()).filter(_ -> unproven))
+                .stream()
+                .map(reason -> new Problem(kind, reason))
+                .toList();
+        return CampaignRun.resultOf(outcome.reason(), failures, problems, scope);
     }
 
     /** Returns why the run did not test all that it was to. */

@@ -9,7 +9,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.UserSettings;
-import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Diagnoses;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
@@ -55,7 +55,7 @@ final class RunDiagnoses {
     }
 
     /**
-     * Returns the diagnoses of failures, by {@link CampaignRun#keyOf their keys}.
+     * Returns the diagnoses of failures, by {@link Diagnoses#keyOf their keys}.
      *
      * @param result the result of the run's checkers
      * @param ofSchedule what the reproducer has, if the run is a search
@@ -63,7 +63,7 @@ final class RunDiagnoses {
     Map<String, Diagnosis> of(List<Failure> failures, Optional<CheckResult> result, Optional<Needs> ofSchedule) {
         return failures.stream()
                 .collect(Collectors.toMap(
-                        CampaignRun::keyOf,
+                        Diagnoses::keyOf,
                         failure -> diagnose(effectOf(failure, result), failure.bug(), failure.time(), ofSchedule),
                         (first, later) -> first));
     }

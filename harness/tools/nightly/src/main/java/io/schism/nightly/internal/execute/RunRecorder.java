@@ -94,7 +94,7 @@ final class RunRecorder {
         if (planned.exploration() && process.rejectedArguments() && !rejectsOnlyReference(job, planned)) {
             job.release();
             // The rest of a usage error is advice for those who typed the command.
-            String reason = run.findings().reason().replaceFirst("; .*", "");
+            String reason = run.result().reason().replaceFirst("; .*", "");
             unexplorable.put(planned.target(), reason);
             progress.accept("skipped explore on " + planned.target() + ": " + reason);
             return Optional.empty();
@@ -241,8 +241,7 @@ final class RunRecorder {
                 .forEach(rule -> progress.accept("        excused " + rule.describeCause() + ": "
                         + rule.lead().message()));
         if (run.inconclusive()) {
-            progress.accept("        " + (run.hasFailure() ? "also inconclusive: " : "")
-                    + run.findings().incomplete());
+            progress.accept("        " + (run.hasFailure() ? "also inconclusive: " : "") + run.incomplete());
         }
         return run;
     }

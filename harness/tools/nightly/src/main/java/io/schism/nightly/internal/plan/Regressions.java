@@ -159,7 +159,7 @@ public final class Regressions {
         planned.forEach((purpose, replay) -> {
             String problem = runs.stream()
                     .filter(run -> run.purpose().equals(purpose))
-                    .map(run -> gate.assess(run).findings().incomplete())
+                    .map(run -> gate.assess(run).incomplete())
                     .reduce((first, last) -> last)
                     .orElse("not played; increase --budget");
             if (!problem.isEmpty()) {

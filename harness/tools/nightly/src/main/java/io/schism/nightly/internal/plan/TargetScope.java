@@ -44,7 +44,7 @@ final class TargetScope {
         Set<String> planned = targets.stream().map(CampaignTarget::name).collect(Collectors.toSet());
         Stream<Scope> others = runs.stream()
                 .filter(run -> !run.canary() && !planned.contains(run.target()))
-                .map(run -> run.execution().scope().on(run.target()));
+                .map(run -> run.scope().on(run.target()));
         return new Scope(Stream.concat(
                         targets.stream()
                                 .filter(CampaignTarget::usable)
@@ -56,9 +56,8 @@ final class TargetScope {
 
     /** Returns the scope, with an item for each family of faults and for each of these faults that the target has. */
     private Scope scope(List<String> namedFaults) {
-        Scope ofRuns = new Scope(runs.stream()
-                .flatMap(run -> run.execution().scope().items().stream())
-                .toList());
+        Scope ofRuns = new Scope(
+                runs.stream().flatMap(run -> run.scope().items().stream()).toList());
         List<ScopeItem> items = new ArrayList<>();
         for (CheckKind kind : CheckKind.values()) {
             (switch (kind) {
@@ -102,7 +101,7 @@ final class TargetScope {
         }
         ScopeItem item = ScopeItem.checked(Kind.CHECK, kind.id(), verified(ofKind));
         return runs.stream()
-                .flatMap(run -> ruledOut(run.execution().scope(), kind)
+                .flatMap(run -> ruledOut(run.scope(), kind)
                         .filter(why -> why.cause() == Cause.BROKEN
                                 || run.request().faults().stream().anyMatch(ofKind))
                         .stream())

@@ -208,7 +208,8 @@ final class CampaignExports {
         runsByVerdict.forEach(
                 (word, runs) -> text.append("schism_campaign_runs{verdict=\"%s\"} %d\n".formatted(word, runs)));
         metric(text, "result", "Verdict of each separate result: 0 valid, 1 invalid, 2 unknown.");
-        assessed.assessment()
+        assessed.result()
+                .assessment()
                 .rows()
                 .forEach(row -> text.append("schism_campaign_result{result=\"%s\"} %d\n"
                         .formatted(row.name(), VERDICT_VALUES.indexOf(row.verdict()))));

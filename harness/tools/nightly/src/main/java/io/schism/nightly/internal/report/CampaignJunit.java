@@ -145,16 +145,16 @@ final class CampaignJunit {
                 .limit(MAX_LISTED_RUNS)
                 .toList();
         String text = attempts.stream()
-                .map(run -> run.findings().incomplete() + "\n" + links(run))
+                .map(run -> run.incomplete() + "\n" + links(run))
                 .collect(Collectors.joining());
         CaseStatus outcome = CaseStatus.PASSED;
         String reason = "";
         if (!unknown.isEmpty()) {
             outcome = completeness.tolerated() ? CaseStatus.SKIPPED : CaseStatus.ERROR;
-            reason = unknown.get(0).findings().incomplete();
+            reason = unknown.get(0).incomplete();
         } else if (!attempts.isEmpty()) {
             outcome = CaseStatus.SKIPPED; // CI servers hide the output of a case that passed
-            reason = "conclusive only on retry: " + attempts.get(0).findings().incomplete();
+            reason = "conclusive only on retry: " + attempts.get(0).incomplete();
         }
         return testCase("completeness", runs, Duration.ZERO, outcome, reason, text, attempts);
     }

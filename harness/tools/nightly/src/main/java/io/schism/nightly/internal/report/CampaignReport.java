@@ -58,9 +58,9 @@ public final class CampaignReport {
         return assessed;
     }
 
-    /** Returns {@link CampaignAssessment#verdict()}. */
+    /** Returns the {@link Result#verdict()} of the campaign. */
     public Verdict verdict() {
-        return assessed.verdict();
+        return result().verdict();
     }
 
     /** Returns the {@link Result#status()} of the campaign. */
@@ -68,9 +68,9 @@ public final class CampaignReport {
         return result().status();
     }
 
-    /** Returns {@link CampaignAssessment#reason()}. */
+    /** Returns the {@link Result#reason()} of the campaign. */
     public String reason() {
-        return assessed.reason();
+        return result().reason();
     }
 
     /** Returns {@link CampaignAssessment#result()}. */
@@ -92,7 +92,7 @@ public final class CampaignReport {
     }
 
     String command(CampaignRun run) {
-        return RunLinks.command(assessed.directory(), run, run.reproducer());
+        return RunLinks.command(assessed.directory(), run, RunLinks.schedule(run));
     }
 
     /** Returns the card of a failure, with a path of its report that a shell can open. */
@@ -122,7 +122,7 @@ public final class CampaignReport {
     /** Returns the results to show beside the verdict, which without limits says it all. */
     List<Assessment.Row> results() {
         return assessed.runs().stream().anyMatch(CampaignAssessment::hasLimits)
-                ? assessed.assessment().summaryRows()
+                ? result().assessment().summaryRows()
                 : List.of();
     }
 
@@ -170,10 +170,9 @@ public final class CampaignReport {
     /** Summarizes in a few sentences what was not tested. */
     List<String> summarizeUntested() {
         List<String> clauses = new ArrayList<>();
-        Assessment.Result complete = assessed.completeness().result();
-        if (complete.verdict() != Verdict.VALID) {
-            clauses.add("the campaign is incomplete: " + complete.reason());
-        }
+        result().assessment()
+                .incompleteReason()
+                .ifPresent(reason -> clauses.add("the campaign is incomplete: " + reason));
         clauses.addAll(gaps(MAX_GAPS));
         if (!assessed.scope().lostNodes().isEmpty()) {
             clauses.add(

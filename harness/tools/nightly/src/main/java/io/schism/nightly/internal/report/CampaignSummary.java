@@ -32,7 +32,7 @@ final class CampaignSummary {
                 campaign.status(),
                 campaign.reason(),
                 assessed.name(),
-                VerdictFormats.stored(assessed.assessment()),
+                VerdictFormats.stored(assessed.result().assessment()),
                 scope.references(),
                 CampaignMetrics.episodes(assessed.runs()),
                 assessed.survey().firstOn(),

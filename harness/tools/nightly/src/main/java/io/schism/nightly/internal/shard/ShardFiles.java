@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.shard;
 
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.RunLinks;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.budget.DiskBudget;
 import io.schism.nightly.internal.shrink.RunShrinker;
@@ -79,9 +80,9 @@ public final class ShardFiles {
         List<String> names = ofRuns(shard, shard.runs(), run -> {
             // A report can change after it was delivered.
             boolean isExample = gate.decide(run).stream().anyMatch(decision -> findings.isFirst(run, decision))
-                    || delivered.test(shard.path().resolve(run.directory()).resolve(CampaignRun.REPORT));
+                    || delivered.test(shard.path().resolve(run.directory()).resolve(RunLinks.REPORT));
             boolean inFull = run.inconclusive() || (isExample && gate.rejects(run));
-            return file -> inFull || (file.startsWith(CampaignRun.REPORT) ? isExample : isSummary(file));
+            return file -> inFull || (file.startsWith(RunLinks.REPORT) ? isExample : isSummary(file));
         });
         names.addAll(shrunkSchedules(shard));
         return names;

@@ -3,13 +3,10 @@ package io.schism.nightly.internal.store;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
-import io.schism.results.spi.format.CampaignLine;
-import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.FirstRun;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -57,16 +54,13 @@ public final class CampaignDirectory {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
     private static final Pattern DATE_NAME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(-\\d+)?");
 
-    private static final StoredFormat<CampaignRun> RUN = StoredJson.withSameKeys(
-            StoredTests.checked(CampaignLine.FORMAT, line -> Stream.of(line.test())), CampaignRun.class);
-
     private final Path path;
 
     private final JsonLines.CachingReader<CampaignRun> runsReader;
 
     private CampaignDirectory(Path path) {
         this.path = path;
-        runsReader = new JsonLines.CachingReader<>(path.resolve(RUNS_FILE), RUN);
+        runsReader = new JsonLines.CachingReader<>(path.resolve(RUNS_FILE), CampaignLines.FORMAT);
     }
 
     /**
@@ -280,7 +274,7 @@ public final class CampaignDirectory {
      * @throws RunStoreException if {@code campaign.jsonl} is unreadable or damaged
      */
     public void forEachRun(ObjLongConsumer<CampaignRun> consumer) {
-        JsonLines.forEach(runsFile(), RUN, consumer);
+        JsonLines.forEach(runsFile(), CampaignLines.FORMAT, consumer);
     }
 
     /**
@@ -291,7 +285,7 @@ public final class CampaignDirectory {
     public Optional<CampaignRun> runAt(long offset, Instant started) {
         Predicate<CampaignRun> sought = run -> run.started().equals(started);
         try {
-            return JsonLines.readAt(runsFile(), offset, RUN)
+            return JsonLines.readAt(runsFile(), offset, CampaignLines.FORMAT)
                     .filter(sought)
                     .or(() -> runs().stream().filter(sought).findFirst());
         } catch (RunStoreException unreadable) {
@@ -317,7 +311,9 @@ public final class CampaignDirectory {
 
     /** Returns the content of a {@code campaign.jsonl} with these runs. */
     public static String lines(List<CampaignRun> runs) {
-        return runs.stream().map(run -> Json.line(RUN.write(run)) + "\n").collect(Collectors.joining());
+        return runs.stream()
+                .map(run -> Json.line(CampaignLines.FORMAT.write(run)) + "\n")
+                .collect(Collectors.joining());
     }
 
     /**
@@ -327,7 +323,7 @@ public final class CampaignDirectory {
      */
     public void add(CampaignRun run) {
         new CampaignContents(this).requireStatedRuns();
-        JsonLines.add(runsFile(), RUN.write(run));
+        JsonLines.add(runsFile(), CampaignLines.FORMAT.write(run));
         // Otherwise a power failure could leave fewer runs than shard.json counts.
         try (RandomAccessFile file = new RandomAccessFile(runsFile().toFile(), "rw")) {
             file.getFD().sync();

@@ -6,20 +6,11 @@ import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.comparison.SearchTally;
-import io.schism.results.spi.result.Omission;
-import io.schism.results.spi.result.RunScope;
-import io.schism.results.spi.result.Scope;
-import io.schism.results.spi.result.ScopeItem;
-import io.schism.results.spi.result.ScopeItem.Kind;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,22 +41,6 @@ public final class CampaignMetrics {
     /** The prefix of the metrics that count a {@link Coverage} condition. The condition's id follows it. */
     private static final String COVERAGE = "coverage.";
 
-    /** The prefixes of the metrics that count the checked cases of an item of the scope. Its id follows them. */
-    private static final Map<Kind, String> CHECKED = new EnumMap<>(Map.of(
-            Kind.CHECK,
-            "check.",
-            Kind.GUARANTEE,
-            "checked.",
-            Kind.CONDITION,
-            COVERAGE,
-            Kind.RULE,
-            "rule.",
-            Kind.LIMIT,
-            "limit."));
-
-    /** The prefix of the metrics that count the excused cases of a guarantee. The guarantee's id follows it. */
-    private static final String EXCUSED = "excused.";
-
     /** The prefix of the metrics that count the episodes which an exploration passed over. A baseline id follows it. */
     private static final String ACCEPTED = "accepted.";
 
@@ -88,14 +63,6 @@ public final class CampaignMetrics {
                 .forEach((item, times) ->
                         put(metrics, COVERAGE + item.id(), times == null ? null : (Double) times.doubleValue()));
         if (result != null) {
-            for (ScopeItem item : RunScope.of(result).items()) {
-                if (CHECKED.containsKey(item.kind()) && item.kind() != Kind.CONDITION) {
-                    metrics.put(CHECKED.get(item.kind()) + item.id(), (double) item.checked());
-                }
-                if (item.kind() == Kind.GUARANTEE && item.excused() > 0) {
-                    metrics.put(EXCUSED + item.id(), (double) item.excused());
-                }
-            }
             SearchTally.in(result).ifPresent(search -> {
                 search.accepted().forEach((id, episodes) -> metrics.put(ACCEPTED + id, (double) episodes));
                 search.sufficiency().ifPresent(share -> metrics.put(SUFFICIENCY, share));
@@ -126,47 +93,6 @@ public final class CampaignMetrics {
                 .filter(metric -> metric.startsWith(ACCEPTED))
                 .map(metric -> metric.substring(ACCEPTED.length()))
                 .toList();
-    }
-
-    /** Returns the gaps in a run's scope that have a reason, of the kinds that its metrics count. */
-    public static List<RunExecution.Gap> gaps(CheckResult result) {
-        record Reason(Kind kind, Omission why) {}
-        Map<Reason, List<String>> ids = new LinkedHashMap<>();
-        RunScope.of(result).gaps().stream()
-                .filter(item -> CHECKED.containsKey(item.kind()))
-                .forEach(item -> item.omission()
-                        .ifPresent(why -> ids.computeIfAbsent(new Reason(item.kind(), why), key -> new ArrayList<>())
-                                .add(item.id())));
-        return ids.entrySet().stream()
-                .map(gap -> new RunExecution.Gap(
-                        gap.getKey().kind,
-                        gap.getValue(),
-                        gap.getKey().why.cause(),
-                        gap.getKey().why.detail()))
-                .toList();
-    }
-
-    /** Restores the scope that {@link #of} and {@link #gaps} have extracted. What a run needed was its own concern. */
-    static Scope scope(Map<String, Double> metrics, List<RunExecution.Gap> gaps) {
-        List<ScopeItem> items = new ArrayList<>();
-        for (Coverage condition : Coverage.values()) { // the most significant first
-            Optional.ofNullable(metrics.get(COVERAGE + condition.id()))
-                    .ifPresent(
-                            count -> items.add(ScopeItem.checked(Kind.CONDITION, condition.id(), count.longValue())));
-        }
-        new TreeMap<>(metrics)
-                .forEach((metric, count) -> CHECKED.forEach((kind, prefix) -> {
-                    if (kind != Kind.CONDITION && metric.startsWith(prefix)) {
-                        String id = metric.substring(prefix.length());
-                        long excused = kind == Kind.GUARANTEE
-                                ? metrics.getOrDefault(EXCUSED + id, 0.0).longValue()
-                                : 0;
-                        items.add(ScopeItem.checked(kind, id, count.longValue()).excusing(excused));
-                    }
-                }));
-        gaps.forEach(gap ->
-                gap.ids().forEach(id -> items.add(ScopeItem.leftOut(gap.kind(), id, gap.leftOut(), gap.reason()))));
-        return new Scope(items);
     }
 
     /** Returns the conditions that some of these runs could have observed, and that none has met. */

@@ -1,52 +1,34 @@
 package io.schism.nightly.internal.store;
 
-import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.format.TargetNames;
+import io.schism.nightly.internal.store.Explanation.Doubts;
 import io.schism.results.spi.comparison.ReferenceComparison;
-import io.schism.results.spi.format.StoredComparison;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.TestTarget;
-import io.schism.results.spi.run.RunInfo;
-import io.schism.results.spi.spec.Need;
-import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.store.ComparisonFormats;
-import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.verdict.Decision;
-import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
-import shaded.schism.tools.jackson.databind.annotation.JsonDeserialize;
-import shaded.schism.tools.jackson.databind.annotation.JsonSerialize;
-import shaded.schism.tools.jackson.databind.util.StdConverter;
 
 /**
  * One run of a campaign: a line of {@code campaign.jsonl}. Immutable.
@@ -54,190 +36,10 @@ import shaded.schism.tools.jackson.databind.util.StdConverter;
  * @param purpose why the campaign made it
  * @param request what was to be tested
  * @param execution when it ran, and what it exercised
- * @param findings its verdict and its failures
- * @param explanation the cause of the violation, as far as it is known
+ * @param result its failures, its problems and its scope, as they are judged {@linkplain #resultOf without a baseline}
  */
 public record CampaignRun(
-        Purpose purpose,
-        @JsonUnwrapped RunRequest request,
-        @JsonUnwrapped RunExecution execution,
-        @JsonUnwrapped RunFindings findings,
-        Explanation explanation) {
-
-    /**
-     * What a run says about its build and its violations.
-     *
-     * @param cause a description of the cause; empty if unknown
-     * @param bug the id of the matching known bug, as in {@code ./schism replay --list}; otherwise empty
-     * @param reason the reason that the failure matches this bug
-     * @param workaround the workaround for the bug
-     * @param build the build that was tested; empty if unknown
-     * @param version the version of that build; empty if unknown
-     * @param cards the card of each failure
-     * @param obstacles the ids of what kept the checkers from deciding; empty if the run stored no verdict
-     * @param search the old and the undecided failures of a search in lock-step; null for other runs
-     * @param referenceInconclusive whether the same test was inconclusive on the reference, for the same reason
-     * @param diagnoses what the failures need, by {@link #keyOf their keys}
-     * @param excused the broken rules of Raft in a real-time run that known bugs of a release explain
-     * @param customBuild whether the build is not known to be a release, so that no known bug excuses it
-     */
-    public record Explanation(
-            String cause,
-            String bug,
-            @JsonProperty("reason") String reason,
-            @JsonProperty("workaround") String workaround,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) String build,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) String version,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> obstacles,
-
-            @JsonInclude(JsonInclude.Include.NON_NULL)
-            @JsonSerialize(converter = WriteSearch.class)
-            @JsonDeserialize(converter = ReadSearch.class)
-            @Nullable ReferenceComparison search,
-
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Diagnosis> diagnoses,
-
-            @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            @JsonSerialize(contentConverter = WriteExcused.class)
-            @JsonDeserialize(contentConverter = ReadExcused.class)
-            List<Finding> excused,
-
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean customBuild) {
-        public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
-
-        /** Creates the explanation of a run that was not compared with a reference. */
-        public Explanation(
-                String cause, String bug, String reason, String workaround, String build, List<Failure.Card> cards) {
-            this(cause, bug, reason, workaround, build, "", cards, List.of(), null, false, Map.of(), List.of(), false);
-        }
-
-        private Explanation with(@Nullable ReferenceComparison otherSearch, boolean inconclusive) {
-            return new Explanation(
-                    cause,
-                    bug,
-                    reason,
-                    workaround,
-                    build,
-                    version,
-                    cards,
-                    obstacles,
-                    otherSearch,
-                    inconclusive,
-                    diagnoses,
-                    excused,
-                    customBuild);
-        }
-
-        /** Returns a copy with other obstacles. */
-        public Explanation withObstacles(List<String> ids) {
-            return new Explanation(
-                    cause,
-                    bug,
-                    reason,
-                    workaround,
-                    build,
-                    version,
-                    cards,
-                    ids,
-                    search,
-                    referenceInconclusive,
-                    diagnoses,
-                    excused,
-                    customBuild);
-        }
-
-        /** Returns a copy with the diagnoses of the run's failures, and with its excused violations. */
-        public Explanation withDiagnoses(Map<String, Diagnosis> ofFailures, List<Finding> rules) {
-            return new Explanation(
-                    cause,
-                    bug,
-                    reason,
-                    workaround,
-                    build,
-                    version,
-                    cards,
-                    obstacles,
-                    search,
-                    referenceInconclusive,
-                    ofFailures,
-                    rules,
-                    customBuild);
-        }
-
-        Explanation withBuild(String tested, boolean custom) {
-            return new Explanation(
-                    cause,
-                    bug,
-                    reason,
-                    workaround,
-                    build,
-                    tested,
-                    cards,
-                    obstacles,
-                    search,
-                    referenceInconclusive,
-                    diagnoses,
-                    excused,
-                    custom);
-        }
-
-        /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
-        public static Explanation of(RunDirectory run) {
-            return of(run, run.readInfo().map(RunInfo::build).orElse(""));
-        }
-
-        /** Like {@link #of(RunDirectory)}, with a fuller description of the build. */
-        public static Explanation of(RunDirectory run, String build) {
-            String cause = run.readCause();
-
-            List<Failure.Card> cards = run.readCards();
-            Explanation labeled = run.readBugLabel()
-                    .map(label -> label.confirmed()
-                            ? new Explanation(cause, label.id(), label.reason(), label.workaround(), build, cards)
-                            : new Explanation((cause + " " + label.describe()).strip(), "", "", "", build, cards))
-                    .orElseGet(() -> new Explanation(cause, "", "", "", build, cards));
-            return run.readInfo()
-                    .map(info -> labeled.withBuild(info.softwareVersion(), !KnownBugs.isRelease(info.versions())))
-                    .orElse(labeled);
-        }
-    }
-
-    private static final class WriteSearch extends StdConverter<ReferenceComparison, StoredComparison> {
-        @Override
-        public StoredComparison convert(ReferenceComparison value) {
-            return ComparisonFormats.stored(value);
-        }
-    }
-
-    private static final class ReadSearch extends StdConverter<StoredComparison, ReferenceComparison> {
-        @Override
-        public ReferenceComparison convert(StoredComparison value) {
-            return ComparisonFormats.read(value);
-        }
-    }
-
-    private static final class WriteExcused extends StdConverter<Finding, StoredComparison.Finding> {
-        @Override
-        public StoredComparison.Finding convert(Finding value) {
-            return ComparisonFormats.stored(value);
-        }
-    }
-
-    private static final class ReadExcused extends StdConverter<StoredComparison.Finding, Finding> {
-        @Override
-        public Finding convert(StoredComparison.Finding value) {
-            return ComparisonFormats.read(value, Status.ACCEPTED);
-        }
-    }
-
-    /** The directory in which a run keeps the data of its nodes. */
-    public static final String DATA = "data";
-
-    /** The report in the directory of a run. */
-    public static final String REPORT = "report.html";
-
+        Purpose purpose, RunRequest request, RunExecution execution, Result result, Explanation explanation) {
     /** The command that runs a test in real time. */
     public static final String TEST = "test";
 
@@ -252,14 +54,27 @@ public record CampaignRun(
     /** Stands for the faults of a run that rehearses an upgrade and its rollback, and names their built-in plan. */
     public static final String REHEARSAL = "upgrade-rehearsal";
 
-    /** The {@linkplain Explanation#obstacles obstacle} of a run that may have found something that nobody knows of. */
+    /** The {@linkplain Doubts#obstacles obstacle} of a run that may have found something that nobody knows of. */
     public static final String LOST = "run/lost";
+
+    /** Stands for the verdict of a run that ended without one. */
+    static final String FAILED = "failed";
 
     private static final Pattern RUN_DIRECTORY = Pattern.compile("(part-\\d+[/\\\\])?runs[/\\\\].+");
 
-    public CampaignRun {
-        Objects.requireNonNull(purpose, "purpose");
-        Objects.requireNonNull(explanation, "explanation");
+    /**
+     * Judges a run before any baseline applies, which a merge may replace. Its scope needs nothing, because other runs
+     * can make up for a gap.
+     */
+    public static Result resultOf(String reason, List<Failure> failures, List<Problem> problems, Scope scope) {
+        return Judge.of(
+                failures.stream()
+                        .map(failure -> Finding.of(
+                                "", new TestTarget("", "", "", false), Status.NEW, "", List.of(failure), false))
+                        .toList(),
+                problems,
+                new Scope(scope.items().stream().map(item -> item.needing(0)).toList()),
+                reason);
     }
 
     /** Returns {@link RunRequest#target}. */
@@ -282,56 +97,7 @@ public record CampaignRun(
 
     /** Returns a copy that knows the parts of its target. */
     public CampaignRun with(RunRequest.Tested parts) {
-        return new CampaignRun(purpose, request.with(parts), execution, findings, explanation);
-    }
-
-    /** Returns the finding of those of its failures that share an id. */
-    public Finding findingOf(Decision decision) {
-        List<Failure> worstFirst = decision.failures().stream()
-                .sorted(Comparator.comparing(failure -> ClientHarm.of(effectOf(failure))))
-                .toList();
-        List<Anomaly> effects = worstFirst.stream().map(this::effectOf).toList();
-        return new Finding(
-                decision.id(),
-                tested(),
-                decision.status(),
-                ClientHarm.rankOf(effects.get(0)),
-                decision.failures(),
-                reproducer(),
-                effects,
-                1,
-                diagnosisOf(worstFirst.get(0)),
-                0,
-                "",
-                decision.reason(),
-                decision.hasConsequences());
-    }
-
-    /** Completes a finding that the run has {@linkplain Finding#passedOver passed over} with its id and its target. */
-    public Finding findingOf(Finding listed) {
-        Failure failure = new Failure(
-                        workload(),
-                        listed.anomaly(),
-                        listed.bug(),
-                        listed.episodes(),
-                        listed.lead().message())
-                .withComparison(listed.lead().comparison());
-        return new Finding(
-                Fingerprint.of(target(), failure),
-                tested(),
-                listed.status(),
-                ClientHarm.rankOf(listed.anomaly()),
-                List.of(failure),
-                Optional.of(listed.reproducerName())
-                        .filter(name -> name.matches("\\w[\\w./-]*"))
-                        .map(name -> Path.of(directory(), name)),
-                listed.anomalies(),
-                listed.episodes(),
-                listed.diagnosis(),
-                listed.steps(),
-                listed.caveat(),
-                "",
-                false);
+        return new CampaignRun(purpose, request.with(parts), execution, result, explanation);
     }
 
     /** Returns {@link RunRequest#workload}. */
@@ -349,14 +115,31 @@ public record CampaignRun(
         return execution.directory();
     }
 
-    /** Returns {@link RunFindings#verdict}. */
+    /** Returns the verdict of its {@link #result}, or null if the run ended without one. */
     public @Nullable Verdict verdict() {
-        return findings.verdict();
+        return problems().stream().anyMatch(problem -> problem.kind() == Problem.Kind.NO_VERDICT)
+                ? null
+                : result.verdict();
     }
 
-    /** Returns {@link RunFindings#failures}. */
+    /** Returns its violations and exceeded limits, by kind. */
     public List<Failure> failures() {
-        return findings.failures();
+        return result.attribution().failures();
+    }
+
+    /** Returns what has left it inconclusive, which an invalid run can be too. */
+    public List<Problem> problems() {
+        return result.observed().problems();
+    }
+
+    /** Returns the kinds of check, guarantees, conditions, rules and limits that it has checked or left out. */
+    public Scope scope() {
+        return result.observed().declared().orElse(Scope.EMPTY);
+    }
+
+    /** Returns {@link Explanation#doubts}. */
+    public Doubts doubts() {
+        return explanation.doubts();
     }
 
     /** Returns the failure of an invalid run that stored none, because it died or its files are damaged. */
@@ -367,40 +150,33 @@ public record CampaignRun(
     /** Returns a copy with another target and directory, for merging campaigns. */
     public CampaignRun at(String otherTarget, String otherDirectory) {
         return new CampaignRun(
-                purpose,
-                request.withTarget(otherTarget),
-                execution.withDirectory(otherDirectory),
-                findings,
-                explanation);
+                purpose, request.withTarget(otherTarget), execution.withDirectory(otherDirectory), result, explanation);
     }
 
     /** Returns a copy whose request names files as the user does. */
     public CampaignRun with(PathAliases paths) {
-        return new CampaignRun(purpose, request.with(paths), execution, findings, explanation);
+        return new CampaignRun(purpose, request.with(paths), execution, result, explanation);
     }
 
-    /** Returns a copy that is inconclusive for the given reason. */
-    public CampaignRun inconclusiveBecause(String why) {
-        return copy(findings.inconclusiveBecause(why), explanation);
+    /** Returns a copy that has a problem. */
+    public CampaignRun with(Problem problem) {
+        return copy(resultOf(result.reason(), failures(), List.of(problem), scope()), explanation);
     }
 
     /** Returns a copy whose result, or that of one of its trials, is {@linkplain #lostResult lost}. */
     public CampaignRun withLostResult() {
-        return copy(
-                findings,
-                explanation.withObstacles(Stream.concat(explanation.obstacles.stream(), Stream.of(LOST))
-                        .distinct()
-                        .toList()));
+        Stream<String> obstacles = Stream.concat(doubts().obstacles().stream(), Stream.of(LOST));
+        return copy(result, explanation.withObstacles(obstacles.distinct().toList()));
     }
 
     /** Returns whether it may have found more than this record says. No retry makes up for that. */
     public boolean lostResult() {
-        return explanation.obstacles.contains(LOST);
+        return doubts().obstacles().contains(LOST);
     }
 
-    /** Returns a copy of a run without failures that is valid for the given reason. */
-    public CampaignRun validBecause(String why) {
-        return copy(new RunFindings(Verdict.VALID, why, List.of(), ""), explanation.withObstacles(List.of()));
+    /** Returns a copy whose problems other runs have made up for. */
+    public CampaignRun completed(String reason) {
+        return copy(resultOf(reason, failures(), List.of(), scope()), explanation.withObstacles(List.of()));
     }
 
     /** Returns what one of its failures has in common with the same failure of its build in other environments. */
@@ -413,79 +189,46 @@ public record CampaignRun(
         return id + " in " + software() + " " + build();
     }
 
-    /** Returns whether its directory, in that of a campaign, holds more than a summary. */
-    public boolean hasAllFiles(Path campaign) {
-        return trustedDirectory()
-                .map(campaign::resolve)
-                .filter(run -> Files.exists(run.resolve("history.jsonl")) || Files.exists(run.resolve("nodes")))
-                .isPresent();
-    }
-
-    /** Returns a copy in which some failures are {@linkplain RunFindings#starved set aside}. The others stand. */
+    /** Returns a copy in which some failures are {@linkplain Doubts#starved set aside}. The others stand. */
     public CampaignRun withStarved(Predicate<Failure> mayBeStarved) {
-        return copy(findings.withStarved(mayBeStarved), explanation);
+        List<Failure> doubtful = failures().stream().filter(mayBeStarved).toList();
+        if (doubtful.isEmpty()) {
+            return this;
+        }
+        List<Failure> certain = failures().stream()
+                .filter(failure -> !doubtful.contains(failure))
+                .toList();
+        String doubt = "other runs of the campaign may have starved this one: "
+                + doubtful.get(0).message();
+        String reason = certain.isEmpty() ? doubt : certain.get(0).message();
+        return copy(
+                resultOf(reason, certain, List.of(new Problem(Problem.Kind.STARVED, doubt)), scope()),
+                explanation.with(new Doubts(doubts().obstacles(), doubtful, doubts().sharedByReference())));
     }
 
     /** Returns the failures that a search has continued past because the reference has them too. */
     public List<Finding> oldFindings() {
-        return explanation.search == null ? List.of() : explanation.search.old();
+        return explanation.search() == null ? List.of() : explanation.search().old();
     }
 
     /** Returns {@link Explanation#excused}. */
     public List<Finding> excusedFindings() {
-        return explanation.excused;
-    }
-
-    /** Returns what tells a failure from the others of its run. */
-    public static String keyOf(Failure failure) {
-        return (failure.name() + " " + failure.bug()).strip();
-    }
-
-    /** Returns the diagnosis of one of its failures. One that only a trial has shown gets all faults of the run. */
-    Diagnosis diagnosisOf(Failure failure) {
-        Diagnosis stored = explanation.diagnoses.get(keyOf(failure));
-        if (stored != null) {
-            return stored;
-        }
-        List<Need> faults = execution.verifiedFaults().stream()
-                .map(FaultLabel::parse)
-                .map(label -> Need.of(StoredEffects.byName(label.fault(), label.variant())))
-                .toList();
-        return Diagnosis.of(failure.anomaly(), Optional.empty(), "", new Needs(faults, Map.of(), false));
-    }
-
-    /** Returns the anomaly of one of its failures, or what its diagnosis says that a nonlinearizable one amounts to. */
-    public Anomaly effectOf(Failure failure) {
-        return failure.anomaly().equals(Anomaly.NONLINEARIZABLE)
-                        && failure.bug().isEmpty()
-                ? diagnosisOf(failure).leadsTo()
-                : failure.anomaly();
-    }
-
-    /** Returns a copy in which the failures with an id have other needs. */
-    public CampaignRun withNeeds(String id, UnaryOperator<Needs> change) {
-        Map<String, Diagnosis> diagnoses = new HashMap<>(explanation.diagnoses);
-        for (Failure failure :
-                Fingerprint.group(target(), Failure.chronological(failures())).getOrDefault(id, List.of())) {
-            Diagnosis old = diagnosisOf(failure);
-            diagnoses.put(keyOf(failure), old.withNeeds(change.apply(old.needs())));
-        }
-        return copy(findings, explanation.withDiagnoses(diagnoses, explanation.excused));
+        return explanation.excused();
     }
 
     /** Returns the failures that a search has left undecided. */
     public List<Finding> undecidedFindings() {
-        return explanation.search == null ? List.of() : explanation.search.undecided();
+        return explanation.search() == null ? List.of() : explanation.search().undecided();
     }
 
     /** Returns a copy with the comparison that a search has stored. */
     public CampaignRun withSearch(ReferenceComparison search) {
-        return copy(findings, explanation.with(search, explanation.referenceInconclusive));
+        return copy(result, explanation.with(search));
     }
 
     /** Returns a copy that is known to be inconclusive on the reference too. */
     public CampaignRun withReferenceInconclusive() {
-        return copy(findings, explanation.with(explanation.search, true));
+        return copy(result, explanation.with(new Doubts(doubts().obstacles(), doubts().starved(), true)));
     }
 
     /**
@@ -497,7 +240,7 @@ public record CampaignRun(
                         .anyMatch(failure -> StatusRule.of(failure.comparison()) == Status.OLD
                                 && (execution.failedFast()
                                         || failure.systemFailure().isPresent()))
-                || explanation.referenceInconclusive;
+                || doubts().sharedByReference();
     }
 
     /** Returns a copy in which some failures have another comparison. Those that the run lacks are added. */
@@ -511,7 +254,7 @@ public record CampaignRun(
             all.add(updated.remove(changed) ? changed : own);
         }
         all.addAll(updated);
-        return copy(findings.withFailures(all), explanation);
+        return copy(resultOf(result.reason(), all, problems(), scope()), explanation);
     }
 
     /** Returns whether another record describes the same attempt, possibly with other comparisons. */
@@ -519,8 +262,8 @@ public record CampaignRun(
         return purpose.equals(other.purpose) && started().equals(other.started());
     }
 
-    private CampaignRun copy(RunFindings otherFindings, Explanation otherExplanation) {
-        return new CampaignRun(purpose, request, execution, otherFindings, otherExplanation);
+    CampaignRun copy(Result otherResult, Explanation otherExplanation) {
+        return new CampaignRun(purpose, request, execution, otherResult, otherExplanation);
     }
 
     /**
@@ -571,38 +314,14 @@ public record CampaignRun(
         return purpose instanceof Purpose.Planned && !exploration();
     }
 
-    /** Returns how many chances a failure had to occur, counted in {@link #unit}s. */
-    public long opportunities() {
-        return exploration() ? CampaignMetrics.episodes(List.of(this)) : 1;
-    }
-
-    /** Returns what the rate of its failures refers to. */
-    public String unit() {
-        return exploration() ? "episode" : "run";
-    }
-
     /** Returns whether this is the replay of a regression file. */
     public boolean regression() {
         return purpose instanceof Purpose.Regression;
     }
 
-    /**
-     * Returns the file in which {@code schism shrink} stores the reproducer of a failure, relative to a run directory.
-     */
-    public static String shrunkFile(String id) {
-        return "shrunk/reproducer-" + id.replaceAll("[^\\w-]", "-") + ".yaml";
-    }
-
     /** Returns the build that was tested; empty if unknown. */
     public String build() {
-        return explanation.build();
-    }
-
-    /** Returns the schedule of a failed exploration, relative to the campaign's directory. */
-    public Optional<Path> reproducer() {
-        return Optional.of(Path.of(directory()))
-                .filter(path -> exploration() && hasFailure() && !directory().isEmpty())
-                .map(path -> path.resolve("reproducer.schedule"));
+        return explanation.build().description();
     }
 
     /** Returns whether an exploration continued past a failure with this id, which is then not among its failures. */
@@ -627,19 +346,6 @@ public record CampaignRun(
                 .toList();
     }
 
-    /** Returns as much of the checkers' result as the campaign has kept: the failures, and what was left undecided. */
-    public CheckResult result() {
-        List<CheckResult> parts = new ArrayList<>();
-        parts.add(
-                inconclusive()
-                        ? CheckResult.unknown("run", findings.incomplete())
-                        : CheckResult.valid("run", findings.reason()));
-        unexpectedFailures()
-                .forEach(failure ->
-                        parts.add(CheckResult.of(failure.checker(), Verdict.INVALID, failure.message(), Map.of())));
-        return CheckResult.compose("run", parts);
-    }
-
     /** Returns whether the run has a failure or exceeded a limit, apart from the expected anomalies of a canary. */
     public boolean hasFailure() {
         return !unexpectedFailures().isEmpty();
@@ -647,7 +353,12 @@ public record CampaignRun(
 
     /** Returns whether part of the run was not tested or could not be decided, whatever its other results. */
     public boolean inconclusive() {
-        return !findings.incomplete().isEmpty();
+        return result.assessment().incompleteReason().isPresent();
+    }
+
+    /** Returns why it is {@link #inconclusive}; empty if it is not. */
+    public String incomplete() {
+        return result.assessment().incompleteReason().orElse("");
     }
 
     /** Returns the {@link Fingerprint}s of the run's failures, without the expected anomalies of a canary. */
@@ -670,7 +381,7 @@ public record CampaignRun(
             return "missed";
         }
         Verdict verdict = verdict();
-        return verdict == null ? RunFindings.FAILED : verdict.id();
+        return verdict == null ? FAILED : verdict.id();
     }
 
     /** Returns the reason for the verdict or, for a canary, what its result means for the campaign. */
@@ -678,7 +389,7 @@ public record CampaignRun(
         return switch (status()) {
             case "found" -> "its stale reads were detected, as expected, so this campaign can find bugs";
             case "missed" -> "no stale read was detected; the canary runs up to four times";
-            default -> findings.reason();
+            default -> result.reason();
         };
     }
 }

@@ -1,16 +1,8 @@
 package io.schism.nightly.internal.store;
 
 import io.schism.results.spi.format.CampaignLine;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
 
 /** Why a campaign made a run. A retry has the same purpose as the attempt that it repeats. Immutable. */
-@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
-@JsonSubTypes({
-    @JsonSubTypes.Type(value = Purpose.Canary.class, name = "canary"),
-    @JsonSubTypes.Type(value = Purpose.Regression.class, name = "regression"),
-    @JsonSubTypes.Type(value = Purpose.Planned.class, name = "planned")
-})
 public sealed interface Purpose {
     /** Runs a seeded bug, to verify that the campaign can detect bugs. */
     record Canary() implements Purpose {}

@@ -5,9 +5,7 @@ import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * What a campaign has asked of a {@link CampaignRun}. Immutable.
@@ -25,9 +23,9 @@ public record RunRequest(
         String workload,
         List<String> faults,
         List<String> arguments,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String plugin,
+        String plugin,
         TestSpec test,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Tested tested) {
+        @Nullable Tested tested) {
     /** The parts of a {@link TestTarget} besides its name. */
     public record Tested(String system, String software, boolean inLockStep) {}
 
@@ -41,7 +39,6 @@ public record RunRequest(
         target = Secrets.anonymize(target);
         faults = List.copyOf(faults);
         arguments = List.copyOf(arguments);
-        test = Objects.requireNonNullElse(test, TestSpec.EMPTY);
     }
 
     RunRequest with(PathAliases paths) {

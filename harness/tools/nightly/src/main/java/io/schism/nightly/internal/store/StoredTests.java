@@ -1,13 +1,10 @@
 package io.schism.nightly.internal.store;
 
 import io.schism.base.spi.input.InputValue;
-import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Checks the tests in stored records, which have the keys of a test file. */
 public final class StoredTests {
@@ -20,16 +17,5 @@ public final class StoredTests {
     public static TestSpec read(Map<String, Object> test) {
         InputValue.of("the test", test).requireKeysAmong(KEYS);
         return TestSpec.fromMap(test);
-    }
-
-    /** Returns a format that refuses a record if one of its tests has an unknown key. */
-    public static <S> StoredFormat<S> checked(StoredFormat<S> format, Function<S, Stream<Map<String, Object>>> tests) {
-        return format.as(
-                stored -> {
-                    tests.apply(stored)
-                            .forEach(test -> InputValue.of("the test", test).requireKeysAmong(KEYS));
-                    return stored;
-                },
-                Function.identity());
     }
 }

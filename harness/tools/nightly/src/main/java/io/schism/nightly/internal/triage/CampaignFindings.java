@@ -190,7 +190,7 @@ public final class CampaignFindings {
     }
 
     private static boolean lacksOnlyEvidence(CampaignRun search) {
-        List<String> obstacles = search.explanation().obstacles();
+        List<String> obstacles = search.doubts().obstacles();
         return !obstacles.isEmpty()
                 && obstacles.stream()
                         .allMatch(id -> id.endsWith("/" + ReferenceComparison.TOO_FEW_EPISODES)
@@ -207,9 +207,9 @@ public final class CampaignFindings {
             return search;
         }
         String reason = "no new violation, with the evidence of the campaign's other searches; alone, "
-                + search.findings().reason();
+                + search.result().reason();
         if (comparison == null) {
-            return search.validBecause(reason);
+            return search.completed(reason);
         }
         List<Finding> old = new ArrayList<>(comparison.old());
         for (Finding finding : comparison.undecided()) {
@@ -227,7 +227,7 @@ public final class CampaignFindings {
                         0,
                         old,
                         List.of()))
-                .validBecause(reason);
+                .completed(reason);
     }
 
     private Optional<Finding> asOld(CampaignRun search, Finding finding) {
@@ -242,13 +242,7 @@ public final class CampaignFindings {
                         ? Optional.of(decide(trials, tally, namesBug))
                         : Optional.empty())
                 .filter(evidence -> StatusRule.of(evidence) == Status.OLD)
-                .map(evidence -> Finding.passedOver(
-                        Status.OLD,
-                        finding.lead().withComparison(evidence),
-                        finding.anomalies().stream().skip(1).toList(),
-                        finding.reproducer(),
-                        finding.steps(),
-                        finding.caveat(),
-                        finding.diagnosis()));
+                .map(evidence -> finding.restated(
+                        Status.OLD, finding.harm(), finding.lead().withComparison(evidence)));
     }
 }

@@ -4,6 +4,7 @@ import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.RunLinks;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.run.RunInfo;
@@ -29,7 +30,7 @@ public record RunReports(Plugins plugins, CampaignDirectory campaign, Consumer<S
         Optional<Path> directory = run.trustedDirectory().map(campaign.path()::resolve);
         if (directory.isEmpty()
                 || run.canary()
-                || !run.hasAllFiles(campaign.path())
+                || !RunLinks.hasAllFiles(campaign.path(), run)
                 || run.failures().stream().allMatch(failure -> wasDecidedByRun(run, failure, gate))) {
             return;
         }
@@ -58,7 +59,7 @@ public record RunReports(Plugins plugins, CampaignDirectory campaign, Consumer<S
 
     /** A run tolerates the known bugs of the reference in any build, unless the user's entry bounds them. */
     private static boolean wasDecidedByRun(CampaignRun run, Failure failure, Gate gate) {
-        if (run.explanation().customBuild() && !failure.bug().isEmpty()) {
+        if (run.explanation().build().custom() && !failure.bug().isEmpty()) {
             return false;
         }
         return failure.comparison() instanceof ReferenceEvidence.NoReference

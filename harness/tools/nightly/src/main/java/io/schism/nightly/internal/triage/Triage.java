@@ -299,7 +299,7 @@ public final class Triage {
                         .overriddenBy(run.request().test().only(Set.of(TestKey.TIME_LIMIT, TestKey.RATE)::contains)))
                 .map(target::onReference);
         try {
-            List<String> obstacles = run.explanation().obstacles();
+            List<String> obstacles = run.doubts().obstacles();
             if (test.isEmpty() || obstacles.isEmpty() || !time.allowsTrial()) {
                 return false;
             }

@@ -7,10 +7,10 @@ import static io.schism.nightly.internal.store.SampleRuns.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.SampleRuns;
-import io.schism.results.spi.verdict.Assessment.Result;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Problem.Kind;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,21 +24,21 @@ class CompletenessTest {
     void isValidWithADetectedCanaryAndAConclusiveRun() {
         Completeness completeness = of(0, run(0, ""), CANARY, run(1, ""));
 
-        assertThat(completeness.result())
-                .isEqualTo(new Result(Verdict.VALID, "0 of 1 run inconclusive (0 % tolerated)"));
+        assertThat(completeness.problems()).isEmpty();
+        assertThat(completeness.describe()).isEqualTo("0 of 1 run inconclusive (0 % tolerated)");
         assertThat(completeness.canary()).endsWith("were detected, as expected.");
     }
 
     @Test
     void isUnknownWhenWorkIsMissing() {
-        assertThat(of(100, CANARY).result()).isEqualTo(new Result(Verdict.UNKNOWN, "nothing was tested"));
-        assertThat(new Completeness(Path.of(""), List.of(CANARY, run(1, "")), Optional.of("stopped"), 100).result())
-                .isEqualTo(new Result(Verdict.UNKNOWN, "stopped"));
+        assertThat(of(100, CANARY).problems()).containsExactly(new Problem(Kind.SHORTFALL, "nothing was tested"));
+        assertThat(new Completeness(Path.of(""), List.of(CANARY, run(1, "")), Optional.of("stopped"), 100).problems())
+                .containsExactly(new Problem(Kind.SHORTFALL, "stopped"));
     }
 
     @Test
     void needsTheCanaryOfEveryMachine() {
-        assertThat(of(0, run(1, "")).result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(of(0, run(1, "")).problems()).extracting(Problem::kind).containsExactly(Kind.NO_CANARY);
         assertThat(of(0).canary()).isEqualTo("No canary has run yet.");
         assertThat(of(0, CANARY, run(0, "").at("other", ""), run(1, "")).canaryDetected())
                 .isFalse();
@@ -46,7 +46,9 @@ class CompletenessTest {
 
     @Test
     void aCrashIsNotTheBugOfTheCanary() {
-        assertThat(of(0, run(0, "", CRASH), run(1, "")).result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(of(0, run(0, "", CRASH), run(1, "")).problems())
+                .extracting(Problem::kind)
+                .containsExactly(Kind.NO_CANARY);
         assertThat(of(0, run(0, "", CRASH, LOST)).canaryDetected()).isTrue();
     }
 
@@ -54,7 +56,7 @@ class CompletenessTest {
     void saysWhyTheCanaryWasMissed() {
         Completeness completeness = of(0, run(0, ""), run(0, "no memory"), run(1, ""));
 
-        assertThat(completeness.result().reason()).endsWith("may miss bugs (it was unknown: no memory)");
+        assertThat(completeness.describe()).endsWith("may miss bugs (it was unknown: no memory)");
         assertThat(completeness.canary()).endsWith("were not detected in 2 attempts.");
     }
 
@@ -62,9 +64,9 @@ class CompletenessTest {
     void toleratesExactlyTheStatedShare() {
         CampaignRun[] runs = {CANARY, run(1, ""), run(2, "no memory")};
 
-        assertThat(of(50, runs).result().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(of(49, runs).result())
-                .isEqualTo(new Result(Verdict.UNKNOWN, "1 of 2 runs inconclusive (49 % tolerated)"));
+        assertThat(of(50, runs).problems()).isEmpty();
+        assertThat(of(49, runs).problems())
+                .containsExactly(new Problem(Kind.INCONCLUSIVE_RUNS, "1 of 2 runs inconclusive (49 % tolerated)"));
     }
 
     @Test
@@ -72,17 +74,19 @@ class CompletenessTest {
         CampaignRun stalled = run(2, "", new Failure("replay", Anomaly.of("progress-stuck"), "", 1, "Stalled."))
                 .withStarved(failure -> true);
 
-        assertThat(of(100, CANARY, run(1, ""), stalled).result().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(of(100, CANARY, run(1, ""), stalled, run(2, "")).result().verdict())
-                .isEqualTo(Verdict.VALID);
+        assertThat(of(100, CANARY, run(1, ""), stalled).problems())
+                .extracting(Problem::kind)
+                .containsExactly(Kind.STARVED);
+        assertThat(of(100, CANARY, run(1, ""), stalled, run(2, "")).problems()).isEmpty();
     }
 
     @Test
     void namesTargetsWithoutAConclusiveRun() {
         assertThat(of(100, CANARY, run(1, ""), run(2, "no engine").at("docker", ""))
-                        .result())
-                .isEqualTo(new Result(
-                        Verdict.UNKNOWN, "1 of 2 runs inconclusive (100 % tolerated); no conclusive run on docker"));
+                        .problems())
+                .containsExactly(new Problem(
+                        Kind.INCONCLUSIVE_RUNS,
+                        "1 of 2 runs inconclusive (100 % tolerated); no conclusive run on docker"));
     }
 
     @Test
@@ -92,7 +96,7 @@ class CompletenessTest {
         Completeness completeness = of(50, CANARY, run(1, "no memory"), run(1, ""), first, retry);
 
         assertThat(completeness.unknown()).containsExactly(retry);
-        assertThat(completeness.result().reason()).startsWith("1 of 2 runs inconclusive after 2 retries");
+        assertThat(completeness.describe()).startsWith("1 of 2 runs inconclusive after 2 retries");
         assertThat(completeness.groups())
                 .containsExactly(
                         new Completeness.Group("n1 is down", 2, 0, "store on " + ETCD, "runs/2/report.html"),

@@ -11,7 +11,6 @@ import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.Purposes;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.comparison.ReferenceComparison;
@@ -224,12 +223,12 @@ class EarlierCampaignsTest {
                         "runs/" + number,
                         Map.of(),
                         random.nextBoolean() ? List.of("kill@one") : List.of()),
-                new RunFindings(
+                SampleRuns.result(
                         failures.isEmpty() ? Verdict.VALID : Verdict.INVALID,
                         "",
                         failures,
                         random.nextInt(8) == 0 ? "too few operations" : ""),
-                new CampaignRun.Explanation("", "", "", "", "build " + build, List.of()));
+                SampleRuns.onBuild("build " + build, List.of()));
         Finding old = Finding.passedOver(
                 Status.OLD,
                 new Failure("", Anomaly.STALE_READ, "", 2, "Old.").withComparison(COMPARISONS.get(1)),

@@ -76,8 +76,7 @@ class GateDecisionTest {
 
     @Test
     void failingFastMattersOnlyAtAnAcceptedFailure() {
-        assertThat(gate.assess(run(1, "", true, LEASE)).findings().incomplete())
-                .isEqualTo(RunVerdict.STOPPED_AT_ACCEPTED);
+        assertThat(gate.assess(run(1, "", true, LEASE)).incomplete()).isEqualTo(RunVerdict.STOPPED_AT_ACCEPTED);
         assertThat(List.of(run(1, "", true, LOST), run(0, "", true, LOST), run(1, "no memory", true, LEASE)))
                 .allMatch(run -> gate.assess(run).equals(run));
     }

@@ -25,10 +25,11 @@ import io.schism.nightly.internal.replay.RecordedIncident;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.nightly.internal.store.Purposes;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
+import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestFile;
@@ -566,7 +567,7 @@ class CampaignIT {
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(directory().runs())
                 .hasSizeGreaterThan(1)
-                .allMatch(run -> run.findings().reason().equals("disk full"));
+                .allMatch(run -> run.result().reason().equals("disk full"));
     }
 
     @Test
@@ -768,7 +769,7 @@ class CampaignIT {
         // When
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 1, 1, 1);
         // Then
-        assertThat(directory().runs().get(2).findings().reason()).isEqualTo("found by the orphaned run");
+        assertThat(directory().runs().get(2).result().reason()).isEqualTo("found by the orphaned run");
         assertThat(directory().path().resolve("running.json")).doesNotExist();
     }
 
@@ -817,9 +818,9 @@ class CampaignIT {
                                     "runs/gone",
                                     Map.of(),
                                     List.of()),
-                            new RunFindings(
+                            SampleRuns.result(
                                     number == 1 ? Verdict.INVALID : Verdict.VALID, "scripted verdict", List.of(), ""),
-                            CampaignRun.Explanation.NONE));
+                            Explanation.NONE));
         }
 
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);

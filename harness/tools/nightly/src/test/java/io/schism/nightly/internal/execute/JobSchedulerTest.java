@@ -89,8 +89,8 @@ class JobSchedulerTest {
         assertThat(recorded())
                 .filteredOn(CampaignRun::inconclusive)
                 .hasSize(JOBS)
-                .allMatch(run -> run.findings().starved().size() == 1);
-        assertThat(report.assessed().assessment().completeness().reason()).contains("3 stalls set aside");
+                .allMatch(run -> run.doubts().starved().size() == 1);
+        assertThat(report.result().assessment().completeness().reason()).contains("3 stalls set aside");
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Diagnoses;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -103,7 +103,7 @@ class RunDiagnosesTest {
                 new ReferenceEvidence.SameBuild());
         return diagnoses(settings)
                 .of(List.of(failure), Optional.empty(), Optional.empty())
-                .get(CampaignRun.keyOf(failure));
+                .get(Diagnoses.keyOf(failure));
     }
 
     private static FaultPeriod fault(String family, long from, long to, boolean verified) {

@@ -291,7 +291,7 @@ class ShardClientTest {
         runPod(2, "second", true, 0, 2);
         CampaignReport report = shards.merge(Map.of());
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
-        assertThat(report.assessed().assessment().completeness().reason()).contains("of 2 runs", "50 % tolerated");
+        assertThat(report.result().assessment().completeness().reason()).contains("of 2 runs", "50 % tolerated");
     }
 
     @Test

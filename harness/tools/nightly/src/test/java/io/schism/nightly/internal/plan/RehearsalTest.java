@@ -199,7 +199,7 @@ class RehearsalTest {
                 run.purpose(),
                 new RunRequest(run.target(), "store", List.of(CampaignRun.REHEARSAL), List.of(), "", TestSpec.EMPTY),
                 new RunExecution(run.started(), 1, false, run.directory(), metrics, List.of("upgrade:rolling")),
-                run.findings(),
+                run.result(),
                 run.explanation());
     }
 

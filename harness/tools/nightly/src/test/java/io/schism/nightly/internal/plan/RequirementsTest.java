@@ -10,10 +10,11 @@ import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.nightly.internal.store.Purposes;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
+import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.result.ScopeText;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -198,7 +199,7 @@ class RequirementsTest {
                 Purposes.of(1),
                 new RunRequest(TARGET, "store", faults, List.of(), "", TestSpec.EMPTY),
                 new RunExecution(Instant.EPOCH, 1, false, "", metrics, faults),
-                new RunFindings(Verdict.VALID, "", List.of(), ""),
-                CampaignRun.Explanation.NONE);
+                SampleRuns.result(Verdict.VALID, "", List.of(), ""),
+                Explanation.NONE);
     }
 }

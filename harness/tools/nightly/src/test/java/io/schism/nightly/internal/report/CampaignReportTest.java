@@ -8,14 +8,18 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.FindingCard;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.RunLinks;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.nightly.internal.store.Purposes;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.report.MarkdownText;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Failure;
@@ -135,7 +139,7 @@ class CampaignReportTest {
         assertThat(night(19, "A", true).assessed().kinds()).hasSize(1);
         campaign = CampaignDirectory.named(runs, "2026-12-20");
         CampaignRun other = run(1, "store", Verdict.INVALID, "replay: lost-write", List.of("kill@one"), "");
-        campaign.add(explained(other, new CampaignRun.Explanation("", "", "", "", "B", List.of()), true));
+        campaign.add(explained(other, SampleRuns.onBuild("B", List.of()), true));
 
         assertThat(report().assessed().fixed()).isEmpty();
         assertThat(night(21, "C", true).assessed().kinds().get(0).card().build())
@@ -151,7 +155,7 @@ class CampaignReportTest {
                 .map(id -> new Failure.Card(
                         id, "Stale read on n3", List.of("n3 was isolated"), "wrong-list × 2", build, "", ""))
                 .toList();
-        campaign.add(explained(run, new CampaignRun.Explanation("", "", "", "", build, cards)));
+        campaign.add(explained(run, SampleRuns.onBuild(build, cards)));
         return report();
     }
 
@@ -242,12 +246,10 @@ class CampaignReportTest {
         CampaignRun known = run(2, "register", Verdict.INVALID, STALE, List.of("kill@one"), "7 was overwritten");
         campaign.add(explained(
                 known,
-                new CampaignRun.Explanation(
-                        "n3 was partitioned.",
-                        "stale-reads",
-                        "the symptoms match",
-                        "disable the option",
-                        "",
+                new Explanation(
+                        Explanation.NONE.build(),
+                        new Explanation.Cause(
+                                "n3 was partitioned.", "stale-reads", "the symptoms match", "disable the option"),
                         List.of())));
         Path picture = campaign.path().resolve(known.directory()).resolve("picture.svg");
         Files.createDirectories(picture.getParent());
@@ -271,8 +273,10 @@ class CampaignReportTest {
         CampaignRun known = run(1, "register", Verdict.INVALID, STALE, List.of("kill@one"), "because");
         campaign.add(explained(
                 known,
-                new CampaignRun.Explanation(
-                        "", "stale-reads", "the symptoms match", "disable the option", "", List.of())));
+                new Explanation(
+                        Explanation.NONE.build(),
+                        new Explanation.Cause("", "stale-reads", "the symptoms match", "disable the option"),
+                        List.of())));
         add("register", Verdict.INVALID, STALE, "kill@one");
 
         CampaignReport accepting = report(Optional.empty(), "stale-reads");
@@ -282,11 +286,11 @@ class CampaignReportTest {
         assertThat(CampaignJunit.of(accepting)).contains("failures=\"1\"");
     }
 
-    private static CampaignRun explained(CampaignRun run, CampaignRun.Explanation explanation) {
+    private static CampaignRun explained(CampaignRun run, Explanation explanation) {
         return explained(run, explanation, false);
     }
 
-    private static CampaignRun explained(CampaignRun run, CampaignRun.Explanation explanation, boolean failedFast) {
+    private static CampaignRun explained(CampaignRun run, Explanation explanation, boolean failedFast) {
         return new CampaignRun(
                 run.purpose(),
                 new RunRequest(
@@ -303,13 +307,14 @@ class CampaignReportTest {
                         run.directory(),
                         run.execution().metrics(),
                         run.execution().verifiedFaults()),
-                new RunFindings(
+                SampleRuns.result(
                         run.verdict(),
-                        run.findings().reason(),
+                        run.result().reason(),
                         run.failures().stream()
-                                .map(failure -> failure.causedBy(explanation.bug()))
+                                .map(failure ->
+                                        failure.causedBy(explanation.cause().bug()))
                                 .toList(),
-                        run.findings().incomplete()),
+                        run.incomplete()),
                 explanation);
     }
 
@@ -359,7 +364,7 @@ class CampaignReportTest {
         add("store", Verdict.INVALID, STALE, "kill@one");
         assertThat(report().assessed().toShrink()).hasSize(1);
         String file = "runs/store/1/"
-                + CampaignRun.shrunkFile(report().assessed().kinds().get(0).id());
+                + RunLinks.shrunkFile(report().assessed().kinds().get(0).id());
         Files.createDirectories(campaign.path().resolve(file).getParent());
         Files.writeString(campaign.path().resolve(file), "{}");
 
@@ -431,24 +436,20 @@ class CampaignReportTest {
                         30_000,
                         false,
                         "runs/" + workload + "/" + number,
-                        Map.of(
-                                "p99Ms",
-                                12.5,
-                                "coverage.leader-change",
-                                number % 2 + 1.0,
-                                "coverage.compaction",
-                                0.0,
-                                "checked.expiry",
-                                workload.equals("store") ? 0.0 : 5.0),
+                        Map.of("p99Ms", 12.5, "coverage.leader-change", number % 2 + 1.0, "coverage.compaction", 0.0),
                         faults),
-                new RunFindings(
-                        verdict,
+                CampaignRun.resultOf(
                         reason,
                         anomaly.isEmpty()
                                 ? List.of()
                                 : List.of(new Failure(
                                         anomaly.split(": ")[0], Anomaly.of(anomaly.split(": ")[1]), "", 1, reason)),
-                        ""),
-                CampaignRun.Explanation.NONE);
+                        verdict == null || verdict == Verdict.UNKNOWN
+                                ? List.of(new Problem(
+                                        verdict == null ? Problem.Kind.NO_VERDICT : Problem.Kind.SHORTFALL, reason))
+                                : List.of(),
+                        Scope.of(ScopeItem.checked(
+                                ScopeItem.Kind.GUARANTEE, "expiry", workload.equals("store") ? 0 : 5))),
+                Explanation.NONE);
     }
 }

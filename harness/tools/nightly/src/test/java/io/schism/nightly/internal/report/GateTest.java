@@ -15,9 +15,9 @@ import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.nightly.internal.store.Purposes;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.comparison.ReferenceComparison;
@@ -199,8 +199,8 @@ class GateTest {
                         "",
                         CampaignMetrics.of(CheckResult.compose("explore", List.of(search))),
                         List.of()),
-                new RunFindings(Verdict.VALID, "", List.of(), ""),
-                CampaignRun.Explanation.NONE));
+                SampleRuns.result(Verdict.VALID, "", List.of(), ""),
+                Explanation.NONE));
 
         assertThat(report().assessed().staleEntries())
                 .extracting(CampaignAssessment.StaleEntry::id)
@@ -213,7 +213,7 @@ class GateTest {
         add(1, "");
 
         assertResults(0, "valid", "valid", "valid");
-        assertThat(report().assessed().assessment().completeness().reason())
+        assertThat(report().result().assessment().completeness().reason())
                 .isEqualTo("0 of 1 run inconclusive after 1 retry (5 % tolerated)");
         CampaignReport report = report();
         assertThat(report.reason()).contains("after 1 retry");
@@ -370,8 +370,8 @@ class GateTest {
                                 "runs/explore/" + number,
                                 Map.of(CampaignMetrics.EPISODES, 50.0),
                                 List.of()),
-                        new RunFindings(Verdict.VALID, "", List.of(), ""),
-                        CampaignRun.Explanation.NONE)
+                        SampleRuns.result(Verdict.VALID, "", List.of(), ""),
+                        Explanation.NONE)
                 .withSearch(comparison));
     }
 
@@ -386,7 +386,7 @@ class GateTest {
     private void assertResults(int exitCode, String safety, String limits, String completeness) {
         CampaignReport report = report();
         String verdict = List.of("valid", "invalid", "unknown").get(exitCode);
-        assertThat(report.assessed().assessment().rows())
+        assertThat(report.result().assessment().rows())
                 .extracting(Assessment.Row::verdict)
                 .containsExactly(safety, limits, completeness);
         assertThat(report.verdict().id()).isEqualTo(verdict);
@@ -438,11 +438,11 @@ class GateTest {
                         "runs/store/" + number,
                         Map.of(CampaignMetrics.P99, 100.0 * number),
                         List.of("kill@one")),
-                new RunFindings(
+                SampleRuns.result(
                         failures.length > 0 ? Verdict.INVALID : verdict,
                         "the reason of the run",
                         List.of(failures),
                         incomplete),
-                CampaignRun.Explanation.NONE));
+                Explanation.NONE));
     }
 }

@@ -13,9 +13,9 @@ import io.schism.nightly.internal.report.Overview.Row;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Diagnoses;
 import io.schism.nightly.internal.store.Purposes;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.comparison.ReferenceComparison;
@@ -458,9 +458,9 @@ class SurveyTest {
                         run.purpose(),
                         run.request(),
                         run.execution(),
-                        run.findings(),
-                        new CampaignRun.Explanation("", "", "", "", software, List.of())
-                                .withDiagnoses(Map.of(CampaignRun.keyOf(failure), diagnosis), List.of()))
+                        run.result(),
+                        SampleRuns.onBuild(software, List.of())
+                                .withDiagnoses(Map.of(Diagnoses.keyOf(failure), diagnosis), List.of()))
                 .at(software + ", " + environment, run.directory()));
     }
 
@@ -502,8 +502,8 @@ class SurveyTest {
                                 "runs/explore/" + number,
                                 Map.of(CampaignMetrics.EPISODES, 50.0),
                                 List.of()),
-                        new RunFindings(Verdict.VALID, "", List.of(), ""),
-                        new CampaignRun.Explanation("", "", "", "", software, List.of()))
+                        SampleRuns.result(Verdict.VALID, "", List.of(), ""),
+                        SampleRuns.onBuild(software, List.of()))
                 .withSearch(new ReferenceComparison(
                         new ReferenceComparison.Build(software, "", true, ""), 50, 0, 0, 0, List.of(old), List.of())));
     }

@@ -12,9 +12,9 @@ import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.nightly.internal.store.Purposes;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.comparison.ChangeCoverage;
@@ -154,8 +154,8 @@ class TargetChangeTest {
                 Purposes.of(number),
                 new RunRequest("etcd 3.7.5, lock-step", CampaignRun.EXPLORE, List.of(), List.of(), "", TestSpec.EMPTY),
                 new RunExecution(Instant.EPOCH, 1, false, "runs/" + number, metrics, List.of()),
-                new RunFindings(verdict, "simulated", List.of(), ""),
-                CampaignRun.Explanation.NONE);
+                SampleRuns.result(verdict, "simulated", List.of(), ""),
+                Explanation.NONE);
     }
 
     private void add(CampaignRun search, ChangeCoverage coverage, List<Difference> differences, List<Fix> fixed)

@@ -14,10 +14,11 @@ import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.nightly.internal.store.Purposes;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
+import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import java.io.IOException;
@@ -263,7 +264,7 @@ class MergedCampaignTest {
                         TestSpec.parse("--seed " + Integer.toString(number))),
                 new RunExecution(
                         START.plusSeconds(++runCount), 30_000, false, directory, Map.of(), List.of("kill@one")),
-                new RunFindings(verdict, "because", List.of(), ""),
-                CampaignRun.Explanation.NONE);
+                SampleRuns.result(verdict, "because", List.of(), ""),
+                Explanation.NONE);
     }
 }

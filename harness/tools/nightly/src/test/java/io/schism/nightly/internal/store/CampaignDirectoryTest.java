@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.ScopeItem.Kind;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
@@ -17,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the format of {@code campaign.jsonl}. */
 class CampaignDirectoryTest {
@@ -88,12 +93,15 @@ class CampaignDirectoryTest {
                         "runs/store-1",
                         Map.of("okPerSecond", 420.5, "outageMs", 7.0),
                         List.of("kill@one")),
-                new RunFindings(
+                SampleRuns.result(
                         Verdict.INVALID,
                         "replay: Stale read",
                         List.of(new Failure("replay", Anomaly.STALE_READ, "stale", 1, "replay: Stale read")),
                         ""),
-                new CampaignRun.Explanation("n1 led on", "stale", "the symptoms match", "read on", "", List.of()));
+                new Explanation(
+                        Explanation.NONE.build(),
+                        new Explanation.Cause("n1 led on", "stale", "the symptoms match", "read on"),
+                        List.of()));
         assertThat(runs).hasSize(2).startsWith(broken);
         assertThat(broken.duration()).isEqualTo(Duration.ofMillis(61_500));
         assertThat(runs.get(1).verdict()).isNull();
@@ -102,6 +110,50 @@ class CampaignDirectoryTest {
         assertThat(lines).hasSize(4);
         assertThat(Json.object(lines.get(3))).isEqualTo(Json.object(FAILED));
         assertThat(campaign.runs()).hasSize(4).element(2).isEqualTo(broken);
+    }
+
+    @Test
+    void keepsTheScopeOfARunApartFromItsMetrics() {
+        String line = FAILED.replace("\"metrics\":{}", """
+                "metrics":{"ok":9.0,"checked.expiry":5.0,"excused.expiry":2.0,"check.power":0.0,"coverage.compaction":1.0},\
+                "gaps":[{"kind":"check","ids":["power"],"leftOut":"machine","reason":"no FUSE"},\
+                {"kind":"condition","ids":["disk-fault"],"leftOut":"machine","reason":""}]""");
+        CampaignDirectory campaign = CampaignDirectory.named(directory, "night");
+        campaign.write("campaign.jsonl", line);
+        CampaignRun run = campaign.runs().get(0);
+
+        assertThat(run.execution().metrics()).containsOnlyKeys("ok", "coverage.compaction");
+        assertThat(run.scope().items())
+                .containsExactlyInAnyOrder(
+                        ScopeItem.leftOut(Kind.CHECK, "power", Omission.Cause.MACHINE, "no FUSE"),
+                        ScopeItem.checked(Kind.GUARANTEE, "expiry", 5).excusing(2),
+                        ScopeItem.checked(Kind.CONDITION, "compaction", 1),
+                        ScopeItem.leftOut(Kind.CONDITION, "disk-fault", Omission.Cause.MACHINE, ""));
+        assertThat(Json.object(CampaignDirectory.lines(List.of(run)))).isEqualTo(Json.object(line));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "valid, '', valid, '', 0",
+        "valid, no disk, unknown, no disk, 0",
+        "unknown, '', unknown, no disk, 0",
+        "failed, '', failed, no disk, 0",
+        "invalid, '', invalid, '', 1"
+    })
+    void neverReadsABetterResultThanALineStates(
+            String verdict, String incomplete, String status, String problem, int failures) {
+        CampaignDirectory campaign = CampaignDirectory.named(directory, "night");
+        campaign.write(
+                "campaign.jsonl",
+                FAILED.replace("\"failed\"", '"' + verdict + '"')
+                        .replace("\"incomplete\":\"no disk", "\"incomplete\":\"" + incomplete));
+
+        assertThat(campaign.runs().get(0))
+                .extracting(
+                        CampaignRun::status,
+                        CampaignRun::incomplete,
+                        run -> run.failures().size())
+                .containsExactly(status, problem, failures);
     }
 
     @Test

@@ -4,6 +4,8 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.assess.CampaignScope;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestSpec;
@@ -50,12 +52,36 @@ public final class SampleRuns {
         return new CampaignScope(missing, Scope.EMPTY, List.of(), leftOut, List.of(), List.of(), List.of(), List.of());
     }
 
+    /** Returns the result that a line with these keys stands for. */
+    public static Result result(Verdict verdict, String reason, List<Failure> failures, String incomplete) {
+        boolean complete = incomplete.isEmpty() && verdict != Verdict.UNKNOWN;
+        return CampaignRun.resultOf(
+                reason,
+                verdict == Verdict.INVALID && failures.isEmpty()
+                        ? List.of(CampaignRun.unidentifiedFailure(reason))
+                        : failures,
+                complete
+                        ? List.of()
+                        : List.of(new Problem(Problem.Kind.SHORTFALL, incomplete.isEmpty() ? reason : incomplete)),
+                Scope.EMPTY);
+    }
+
+    public static Explanation onBuild(String build, List<Failure.Card> cards) {
+        return new Explanation(new Explanation.Build(build, "", false), Explanation.Cause.of(""), cards);
+    }
+
     public static CampaignRun obstructed(int number, String incomplete, String obstacle) {
-        return run(number, incomplete, false, List.of(), CampaignRun.Explanation.NONE.withObstacles(List.of(obstacle)));
+        return run(number, incomplete, false, List.of(), Explanation.NONE.withObstacles(List.of(obstacle)));
     }
 
     public static CampaignRun onVersion(int number, String version, Failure failure) {
-        return run(number, "", false, List.of(), CampaignRun.Explanation.NONE.withBuild(version, false), failure);
+        return run(
+                number,
+                "",
+                false,
+                List.of(),
+                new Explanation(new Explanation.Build("", version, false), Explanation.Cause.of(""), List.of()),
+                failure);
     }
 
     public static CampaignRun run(int number, String incomplete, Failure... failures) {
@@ -68,7 +94,7 @@ public final class SampleRuns {
 
     static CampaignRun run(
             int number, String incomplete, boolean failedFast, List<String> verifiedFaults, Failure... failures) {
-        return run(number, incomplete, failedFast, verifiedFaults, CampaignRun.Explanation.NONE, failures);
+        return run(number, incomplete, failedFast, verifiedFaults, Explanation.NONE, failures);
     }
 
     private static CampaignRun run(
@@ -76,7 +102,7 @@ public final class SampleRuns {
             String incomplete,
             boolean failedFast,
             List<String> verifiedFaults,
-            CampaignRun.Explanation explanation,
+            Explanation explanation,
             Failure... failures) {
         Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
         return new CampaignRun(
@@ -84,8 +110,7 @@ public final class SampleRuns {
                 new RunRequest(ETCD, "store", List.of("kill@one", "power@all"), List.of(), "", TestSpec.EMPTY),
                 new RunExecution(
                         Instant.EPOCH.plusSeconds(number), 1, failedFast, "runs/" + number, Map.of(), verifiedFaults),
-                new RunFindings(
-                        failures.length > 0 ? Verdict.INVALID : verdict, incomplete, List.of(failures), incomplete),
+                result(failures.length > 0 ? Verdict.INVALID : verdict, incomplete, List.of(failures), incomplete),
                 explanation);
     }
 }

@@ -14,9 +14,9 @@ import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.MergedCampaign;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Explanation;
 import io.schism.nightly.internal.store.Purpose;
 import io.schism.nightly.internal.store.RunExecution;
-import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.comparison.ReferenceComparison;
@@ -257,8 +257,8 @@ class CampaignFindingsTest {
                 new Purpose.Planned(number),
                 new RunRequest("etcd, lock-step", CampaignRun.EXPLORE, List.of(), List.of(), "", TestSpec.EMPTY),
                 new RunExecution(Instant.EPOCH, 1, false, "", Map.of("sufficiency", sufficiency), List.of()),
-                new RunFindings(complete ? Verdict.VALID : Verdict.UNKNOWN, obstacle, List.of(), ""),
-                CampaignRun.Explanation.NONE.withObstacles(complete ? List.of() : List.of(obstacle)));
+                SampleRuns.result(complete ? Verdict.VALID : Verdict.UNKNOWN, obstacle, List.of(), ""),
+                Explanation.NONE.withObstacles(complete ? List.of() : List.of(obstacle)));
     }
 
     private static CampaignRun search(int number, double sufficiency, String obstacle, Finding... findings) {

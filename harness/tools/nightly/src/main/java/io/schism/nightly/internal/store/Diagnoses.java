@@ -1,0 +1,59 @@
+package io.schism.nightly.internal.store;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.format.StoredEffects;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nemesis.plan.FaultLabel;
+import io.schism.results.spi.spec.Need;
+import io.schism.results.spi.spec.Needs;
+import io.schism.results.spi.verdict.Diagnosis;
+import io.schism.results.spi.verdict.Failure;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Reads and revises the {@linkplain Explanation#diagnoses diagnoses} of the failures of a run. Stateless. */
+public final class Diagnoses {
+    private Diagnoses() {}
+
+    /** Returns what tells a failure from the others of its run. */
+    public static String keyOf(Failure failure) {
+        return (failure.name() + " " + failure.bug()).strip();
+    }
+
+    /** Returns the diagnosis of a failure. One that only a trial has shown gets all faults of the run. */
+    public static Diagnosis of(CampaignRun run, Failure failure) {
+        Diagnosis stored = run.explanation().diagnoses().get(keyOf(failure));
+        if (stored != null) {
+            return stored;
+        }
+        List<Need> faults = run.execution().verifiedFaults().stream()
+                .map(FaultLabel::parse)
+                .map(label -> Need.of(StoredEffects.byName(label.fault(), label.variant())))
+                .toList();
+        return Diagnosis.of(failure.anomaly(), Optional.empty(), "", new Needs(faults, Map.of(), false));
+    }
+
+    /** Returns the anomaly of a failure, or what its diagnosis says that a nonlinearizable one amounts to. */
+    public static Anomaly effectOf(CampaignRun run, Failure failure) {
+        return failure.anomaly().equals(Anomaly.NONLINEARIZABLE)
+                        && failure.bug().isEmpty()
+                ? of(run, failure).leadsTo()
+                : failure.anomaly();
+    }
+
+    /** Returns a copy of a run in which the failures with an id have other needs. */
+    public static CampaignRun withNeeds(CampaignRun run, String id, UnaryOperator<Needs> change) {
+        Map<String, Diagnosis> diagnoses = new HashMap<>(run.explanation().diagnoses());
+        for (Failure failure : Fingerprint.group(run.target(), Failure.chronological(run.failures()))
+                .getOrDefault(id, List.of())) {
+            Diagnosis old = of(run, failure);
+            diagnoses.put(keyOf(failure), old.withNeeds(change.apply(old.needs())));
+        }
+        return run.copy(
+                run.result(),
+                run.explanation().withDiagnoses(diagnoses, run.explanation().excused()));
+    }
+}
