@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * The outcome of a check. To change a result, use the {@code with} methods, which keep everything else. Immutable.
@@ -33,8 +32,8 @@ public record CheckResult(
         Map<String, @Nullable Object> details,
         List<Evidence> evidence,
         List<CheckResult> parts,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Guarantee> guarantees,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unchecked) {
+        List<Guarantee> guarantees,
+        List<String> unchecked) {
 
     /** The details of a checker that counts its violations, including those without evidence, by anomaly. */
     public record Counts(Map<String, Long> anomalies) {

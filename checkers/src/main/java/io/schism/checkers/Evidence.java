@@ -12,10 +12,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
-import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 
 /**
  * A counterexample: one violation, reduced to a size that a person can read. Immutable.
@@ -32,14 +28,14 @@ import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
  * @param timeNanos the {@link #time} of a violation that no operation dates, or else null
  */
 public record Evidence(
-        @JsonProperty("title") Anomaly anomaly,
+        Anomaly anomaly,
         String message,
         String explanation,
         List<Operation> operations,
         Map<String, @Nullable Object> details,
-        @JsonSetter(nulls = Nulls.SET) @Nullable String drawing,
+        @Nullable String drawing,
         List<String> nodes,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeNanos) {
+        @Nullable Long timeNanos) {
     public Evidence {
         Objects.requireNonNull(anomaly, "anomaly");
         Objects.requireNonNull(message, "message");

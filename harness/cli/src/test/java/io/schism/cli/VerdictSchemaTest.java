@@ -3,6 +3,7 @@ package io.schism.cli;
 import static io.schism.cli.PublishedSchemas.VERDICT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
@@ -13,14 +14,16 @@ import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.spi.Coverage;
+import io.schism.results.spi.result.Attribution;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,19 +72,25 @@ class VerdictSchemaTest {
         RunDirectory run = RunStore.open(directory);
 
         run.writeVerdict(
-                new RunVerdict(
-                        result,
-                        Failure.in(result),
-                        List.of(new Decision("3fa9c2d1", Status.NEW, "not in the baseline", Failure.in(result), false)),
-                        Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade", "", false)),
-                        Optional.of(new Cause(Cause.Rule.POWER_LOSS, "n1 lost power.", 6)),
-                        true),
+                Judge.run(
+                        Observed.of(result, List.of(), true),
+                        new Attribution(
+                                Failure.in(result),
+                                Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade", "", false)),
+                                Optional.of(new Cause(Cause.Rule.POWER_LOSS, "n1 lost power.", 6))),
+                        List.of(Finding.of(
+                                "3fa9c2d1",
+                                TestTarget.ofHistory("history.jsonl"),
+                                Status.NEW,
+                                "not in the baseline",
+                                Failure.in(result),
+                                false))),
                 List.of("a note"));
 
         PublishedSchemas.assertValidVerdict(directory);
         assertThat(Json.plainMapper().readTree(run.verdictFile().toFile()).propertyNames())
                 .containsExactlyElementsOf(keys("/properties"));
-        assertThat(run.readVerdict().orElseThrow().parts()).containsExactly(result);
+        assertThat(run.readChecks().orElseThrow().parts()).containsExactly(result);
     }
 
     @ParameterizedTest

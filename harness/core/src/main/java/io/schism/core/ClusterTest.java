@@ -35,11 +35,11 @@ import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.PassedTest;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.spi.report.ConsoleSummary;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.verdict.Decision;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
@@ -326,16 +326,16 @@ public final class ClusterTest {
 
         /** Returns the verdict that decides the test. A known bug of an application's Raft library does not count. */
         public Verdict verdict() {
-            return outcome.verdict().verdict();
+            return outcome.result().verdict();
         }
 
         /** Returns the combined result of the checkers, including the violations that the verdict accepts. */
         public CheckResult result() {
-            return outcome.result();
+            return outcome.combined();
         }
 
-        RunVerdict runVerdict() {
-            return outcome.verdict();
+        Result judged() {
+            return outcome.result();
         }
 
         RunRecord record() {
@@ -414,8 +414,8 @@ public final class ClusterTest {
         }
         PassedTest.print(
                 outcome.record(),
-                outcome.runVerdict(),
-                outcome.runVerdict().accepted().stream().map(Decision::describe).toList(),
+                outcome.judged(),
+                outcome.judged().passing().stream().map(Finding::describe).toList(),
                 outcome.directory());
     }
 
@@ -446,14 +446,14 @@ public final class ClusterTest {
      * report.
      */
     public static String explanation(TestResult outcome) {
-        RunVerdict verdict = outcome.runVerdict();
+        Result result = outcome.judged();
         String summary = ConsoleSummary.ofFailure(
-                outcome.record(), verdict, outcome.directory().toAbsolutePath().toString());
-        if (verdict.decisions().stream().allMatch(decision -> decision.status() == Status.NEW)) {
+                outcome.record(), result, outcome.directory().toAbsolutePath().toString());
+        if (result.decided().stream().allMatch(finding -> finding.status() == Status.NEW)) {
             return Secrets.mask(summary);
         }
-        return Secrets.mask(Stream.concat(verdict.rejected().stream(), verdict.accepted().stream())
-                .map(decision -> ConsoleText.line(Secrets.mask(decision.describe())) + "\n")
+        return Secrets.mask(Stream.concat(result.rejected().stream(), result.passing().stream())
+                .map(finding -> ConsoleText.line(Secrets.mask(finding.describe())) + "\n")
                 .collect(Collectors.joining("", summary + "\n", "")));
     }
 }

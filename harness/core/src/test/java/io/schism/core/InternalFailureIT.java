@@ -80,7 +80,7 @@ class InternalFailureIT {
 
         assertThat(system.finished).hasValue(1);
         assertThat(outcome.record().notes()).anyMatch(note -> note.contains("the history up to that point"));
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     /** A system whose snapshot counts go to a full disk. They are written when the run log is closed. */
@@ -143,7 +143,7 @@ class InternalFailureIT {
                 "internalFailure",
                 Optional.of(new InternalFailure("the proxy failed", System.nanoTime())),
                 Environment.class);
-        return run(ClusterProvider.of(cluster, false), environment).result();
+        return run(ClusterProvider.of(cluster, false), environment).combined();
     }
 
     private RunOutcome run(DatabaseProvider provider, Environment environment) {

@@ -39,11 +39,11 @@ class RunExtensionIT {
 
     @Test
     void checkerOfOnePluginJudgesTheEventsOfAnother() throws IOException {
-        assertThat(prepare(NoAlerts.class).execute().result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(prepare(NoAlerts.class).execute().combined().verdict()).isEqualTo(Verdict.VALID);
 
         RunOutcome outcome = prepare(NoAlerts.class, AlertOnDetach.class).execute();
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(outcome.directory().resolve("verdict.json"))
                 .content(StandardCharsets.UTF_8)
                 .contains("no-alerts");
@@ -72,7 +72,7 @@ class RunExtensionIT {
             throw new IllegalStateException("broken trigger");
         });
 
-        CheckResult result = run.execute().result();
+        CheckResult result = run.execute().combined();
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).contains("broken trigger");

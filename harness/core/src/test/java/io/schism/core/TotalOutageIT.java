@@ -33,15 +33,15 @@ class TotalOutageIT {
     void isValidWhenTheNodesRestart() {
         RunOutcome outcome = run(false);
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
     }
 
     @Test
     void headlineQuotesTheErrorWhenNoNodeComesBack() {
         RunOutcome outcome = run(true);
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(outcome.result().reason())
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(outcome.combined().reason())
                 .startsWith("recovery: no node became ready within")
                 .contains("the log of n1 is corrupt");
     }

@@ -205,6 +205,13 @@ class ArchitectureTest {
                         field -> field.getAllInvolvedRawTypes().stream()
                                 .map(JavaClass::getPackageName)
                                 .anyMatch(name -> name.startsWith("io.schism.") && !name.endsWith(".format")))))),
+        ONLY_THE_JUDGE_MAKES_A_RESULT(() -> noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName("io.schism.api.spi.verdict.Judge")
+                .should()
+                .callConstructorWhere(DescribedPredicate.describe(
+                        "makes a Result",
+                        call -> call.getTargetOwner().getName().equals("io.schism.results.spi.result.Result")))),
         PACKAGES_HAVE_NO_CYCLES(
                 () -> slices().matching("io.schism.(**)").should().beFreeOfCycles()),
         OPTIONAL_CAPABILITIES_ARE_INTERFACES(() -> noMethods()

@@ -3,6 +3,7 @@ package io.schism.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
@@ -15,11 +16,12 @@ import io.schism.checkers.spi.stats.Statistics;
 import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.results.spi.report.ConsoleSummary;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -66,7 +68,11 @@ class RecomputedSummaryTest {
 
     @Test
     void everyNumberInTheSummaryMatches() {
-        String summary = ConsoleSummary.of(record(measure()), "run", false);
+        String summary = ConsoleSummary.of(
+                record(measure()),
+                Judge.run(Observed.of(record(measure()).result()), TestTarget.ofHistory("history.jsonl")),
+                "run",
+                false);
         List<Double> expected = new ArrayList<>();
         // The summary names two of the conditions that did not occur, and counts the others.
         add(
@@ -116,8 +122,8 @@ class RecomputedSummaryTest {
 
     @Test
     void verdictAndCampaignUseTheSameNumbers() {
-        directory.writeVerdict(RunVerdict.of(measure()), List.of());
-        CheckResult stored = directory.readVerdict().orElseThrow();
+        directory.writeVerdict(Judge.run(Observed.of(measure()), TestTarget.ofHistory("history.jsonl")), List.of());
+        CheckResult stored = directory.readChecks().orElseThrow();
         double reads = naive.unavailability("read", false) * 1e3;
         double writes = naive.unavailability("write", false) * 1e3;
         double rate = naive.count("read|write", "ok") / naive.seconds();

@@ -2,7 +2,6 @@ package io.schism.results.spi;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.CheckResult;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the user's application did and suffered during a run, stored as the details of the result {@value #RESULT}. Its
@@ -70,15 +68,13 @@ public record ApplicationEvents(List<Event> events) {
     }
 
     /** Returns whether the test's own code has failed, and nothing else has. */
-    public static boolean onlyTestFailed(@Nullable CheckResult result) {
-        List<Failure> failures = result == null ? List.of() : Failure.in(result);
+    public static boolean onlyTestFailed(List<Failure> failures) {
         return failures.size() == 1 && failures.get(0).anomaly().equals(Anomaly.FAILED_TEST);
     }
 
     /** Returns whether a checker of the application has found a violation, and nothing else has failed. */
-    public static boolean onlyApplicationFailed(@Nullable CheckResult result) {
-        List<Failure> failures = result == null ? List.of() : Failure.in(result);
-        return failures.size() == 1 && failures.get(0).checker().equals(RESULT) && !onlyTestFailed(result);
+    public static boolean onlyApplicationFailed(List<Failure> failures) {
+        return failures.size() == 1 && failures.get(0).checker().equals(RESULT) && !onlyTestFailed(failures);
     }
 
     /** Returns the faults. */
@@ -92,9 +88,8 @@ public record ApplicationEvents(List<Event> events) {
      */
     public static List<String> story(RunRecord run, Failure failure) {
         long time = failure.time().orElse(Long.MAX_VALUE);
-        Optional<Involved> involved = Optional.ofNullable(run.result())
-                .flatMap(failure::evidenceIn)
-                .flatMap(evidence -> evidence.details(Involved.class));
+        Optional<Involved> involved =
+                Optional.ofNullable(failure.evidence()).flatMap(evidence -> evidence.details(Involved.class));
         Stream<Event> inCluster = run.faults().stream()
                 .filter(fault -> fault.verified() && !fault.stallsHarness())
                 .map(fault ->

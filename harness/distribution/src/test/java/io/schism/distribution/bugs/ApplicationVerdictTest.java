@@ -12,8 +12,8 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.ratis.Ratis;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.util.HashMap;
 import java.util.List;
@@ -34,20 +34,18 @@ class ApplicationVerdictTest extends RecognitionFixture {
         return CheckResult.invalid(checker, anomaly, Map.of(), List.of(evidence));
     }
 
-    private RunVerdict verdictOf(CheckResult... results) {
+    private Result verdictOf(CheckResult... results) {
         others = List.of(results);
         RunRecord run = record(APPLICATION.name(), library).with(CheckResult.compose("run", others), List.of());
-        return new CheckedRun(run, HistoryArchive.of(run.history()), Optional.of(APPLICATION), List.of(), budget, false)
-                .verdict(Baseline.EMPTY, problem -> {});
+        return new CheckedRun(run, HistoryArchive.of(run.history()), Optional.of(APPLICATION), List.of(), budget)
+                .judge(Baseline.EMPTY, problem -> {});
     }
 
     @Test
     void listsFailureOfLibraryWithoutFailingRun() {
-        RunVerdict verdict = verdictOf(violation("application", "stale-read"));
+        Result verdict = verdictOf(violation("application", "stale-read"));
         assertThat(verdict.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(verdict.decisions())
-                .extracting(decision -> decision.status())
-                .containsExactly(Status.OLD);
+        assertThat(verdict.decided()).extracting(decision -> decision.status()).containsExactly(Status.OLD);
     }
 
     @Test
@@ -61,7 +59,7 @@ class ApplicationVerdictTest extends RecognitionFixture {
 
     @Test
     void leadsWithFailureOfApplicationBesideOneOfLibrary() {
-        RunVerdict verdict = verdictOf(
+        Result verdict = verdictOf(
                 violation("protocol", "election-safety"), violation("application", "application-response-diverged"));
         assertThat(verdict.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(verdict.reason()).isEqualTo("application-response-diverged");

@@ -16,6 +16,8 @@ import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -24,7 +26,6 @@ import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +101,7 @@ class CheckStoredRunTest extends RecognitionFixture {
     void usersBaselineAcceptsAKnownBugInAForkByItsNameOrFingerprint() throws IOException {
         describe("build", "custom");
         staleRead("a", 2);
-        Failure failure = store(Baseline.EMPTY, false).failures().get(0);
+        Failure failure = store(Baseline.EMPTY, false).attribution().failures().get(0);
         String fingerprint = Fingerprint.of("ratis 3.3.0, local", failure.causedBy(""));
 
         for (String id : List.of(BUG, fingerprint)) {
@@ -189,7 +190,7 @@ class CheckStoredRunTest extends RecognitionFixture {
     @Test
     void newFailureHasTheFingerprintThatTheRunGaveIt() throws IOException {
         staleRead("a", 0);
-        RunVerdict verdict = store(baseline(), false);
+        Result verdict = store(baseline(), false);
 
         assertThat(assertCheck(1, "invalid", "--baseline", baselineFile()))
                 .contains(verdict.rejected().get(0).describe());
@@ -281,7 +282,7 @@ class CheckStoredRunTest extends RecognitionFixture {
     }
 
     /** Stores the run and concludes it, as {@code test} does. */
-    private RunVerdict store(Baseline baseline, boolean failedFast, CheckResult... others) throws IOException {
+    private Result store(Baseline baseline, boolean failedFast, CheckResult... others) throws IOException {
         RunInfo info = new RunInfo(
                 workload, "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), description);
         History history = history();
@@ -300,11 +301,13 @@ class CheckStoredRunTest extends RecognitionFixture {
                         record,
                         HistoryArchive.of(history),
                         Optional.of(PLUGINS.system("ratis")),
+                        Optional.of(PLUGINS.system("ratis")),
                         checkers,
                         budget,
-                        failedFast)
+                        Observed.of(result, List.of(), failedFast),
+                        Failure::comparison)
                 .conclude(run, baseline, line -> {})
-                .verdict();
+                .result();
     }
 
     private static Baseline baseline() {

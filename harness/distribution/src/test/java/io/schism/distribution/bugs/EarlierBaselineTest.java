@@ -10,8 +10,8 @@ import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.baseline.BaselineFile;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,8 +76,8 @@ class EarlierBaselineTest extends RecognitionFixture {
         failAt(SystemFailure.FAILED_RESTART.anomaly(error), "n3", 23);
 
         assertThat(verdict("ratis", Map.of("version", version, "flush", flush), baseline)
-                        .decisions())
-                .map(Decision::status)
+                        .decided())
+                .map(Finding::status)
                 .containsExactly(status);
     }
 
@@ -94,8 +94,8 @@ class EarlierBaselineTest extends RecognitionFixture {
                 """);
         failAt(Anomaly.STALE_READ, node, second);
 
-        assertThat(verdict("etcd", ETCD, baseline).decisions())
-                .map(Decision::status)
+        assertThat(verdict("etcd", ETCD, baseline).decided())
+                .map(Finding::status)
                 .containsExactly(status);
     }
 

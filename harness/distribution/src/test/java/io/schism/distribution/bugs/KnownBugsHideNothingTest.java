@@ -161,6 +161,7 @@ class KnownBugsHideNothingTest {
                             bugsOf(info),
                             Workloads.named(workload).checkers(CheckerOptions.ofDefaults()),
                             budget)
+                    .attribution()
                     .failures()
                     .stream()
                     .map(Failure::bug)

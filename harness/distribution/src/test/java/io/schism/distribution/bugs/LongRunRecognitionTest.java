@@ -2,6 +2,7 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -68,7 +69,8 @@ class LongRunRecognitionTest extends RecognitionFixture {
         assertThat(verdict("etcd", ETCD, Baseline.EMPTY).verdict()).isEqualTo(Verdict.INVALID);
 
         storage = archive -> archive;
-        assertThat(verdict("etcd", ETCD, shippedBaseline()).doubt()).isEmpty();
+        assertThat(Judge.doubt(verdict("etcd", ETCD, shippedBaseline()).findings(), false))
+                .isEmpty();
     }
 
     @Test
@@ -112,6 +114,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
         ApplicableBugs bugs = bugsOf(run.info());
 
         assertThat(Recognition.classify(run, HistoryArchive.of(history()), bugs, List.of(), budget)
+                        .attribution()
                         .failures())
                 .containsExactly(new Failure("replicas", Anomaly.of("diverged"), "", 1, ""));
     }

@@ -3,6 +3,7 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -26,12 +27,15 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.result.Attribution;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -322,27 +326,32 @@ abstract class RecognitionFixture {
         return new RunRecord(info, history, faults, result, List.of(), roles).withEvents(events);
     }
 
-    RunVerdict classify(String system, Map<String, String> settings) {
+    Attribution classify(String system, Map<String, String> settings) {
         RunRecord run = record(system, settings);
         HistoryArchive archive = HistoryArchive.of(run.history());
         return Recognition.classify(
-                excerpt ? run.withHistory(Excerpt.of(archive, run.history().size(), List.of(), run.result())) : run,
-                storage.apply(archive),
-                ApplicableBugs.of(PLUGINS.system(system), run.info(), defined),
-                List.of(checker),
-                budget);
+                        excerpt
+                                ? run.withHistory(
+                                        Excerpt.of(archive, run.history().size(), List.of(), run.result()))
+                                : run,
+                        storage.apply(archive),
+                        ApplicableBugs.of(PLUGINS.system(system), run.info(), defined),
+                        List.of(checker),
+                        budget)
+                .attribution();
     }
 
-    RunVerdict verdict(String system, Map<String, String> settings, Baseline baseline) {
-        RunVerdict recognized = classify(system, settings);
-        return new RunVerdict(
-                record(system, settings).result(),
-                recognized.failures(),
+    Result verdict(String system, Map<String, String> settings, Baseline baseline) {
+        Attribution recognized = classify(system, settings);
+        return Judge.run(
+                Observed.of(record(system, settings).result()),
+                recognized,
                 baseline.decide(
-                        system, KnownBugs.isRelease(settings), List.of(), recognized.failures(), LocalDate.EPOCH),
-                recognized.label(),
-                recognized.cause(),
-                false);
+                        TestTarget.ofHistory(system),
+                        KnownBugs.isRelease(settings),
+                        List.of(),
+                        recognized.failures(),
+                        LocalDate.EPOCH));
     }
 
     CheckedRun checkedRun(String system, Map<String, String> settings) {
@@ -352,8 +361,7 @@ abstract class RecognitionFixture {
                 HistoryArchive.of(record.history()),
                 Optional.of(PLUGINS.system(system)),
                 List.of(checker),
-                budget,
-                false);
+                budget);
     }
 
     static Baseline shippedBaseline() {
@@ -407,6 +415,7 @@ abstract class RecognitionFixture {
                         bugsOf(run.info()),
                         List.of(),
                         Budget.ofDefaults())
+                .attribution()
                 .failures()
                 .get(0)
                 .bug();

@@ -3,6 +3,7 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
@@ -23,6 +24,9 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.store.Explanation;
 import io.schism.results.spi.logtext.LogFormat;
+import io.schism.results.spi.result.Attribution;
+import io.schism.results.spi.result.MeasuredLimits;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -30,10 +34,8 @@ import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.StoredJson;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -316,25 +318,26 @@ class RecognitionTest extends RecognitionFixture {
         CheckResult invalid = CheckResult.of("replay", Verdict.INVALID, "a violation", Map.of());
 
         run.writeVerdict(
-                new RunVerdict(
-                        invalid,
-                        List.of(),
-                        List.of(),
-                        Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade", "", false)),
-                        Optional.empty(),
-                        false),
+                Judge.run(
+                        Observed.of(invalid, List.of(), false),
+                        new Attribution(
+                                List.of(),
+                                Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade", "", false)),
+                                Optional.empty()),
+                        List.of()),
                 List.of());
         assertThat(run.verdictFile()).content(StandardCharsets.UTF_8).contains("knownBug", "some-bug");
         assertThat(Explanation.of(run, Optional.empty()).cause().bug()).isEqualTo("some-bug");
 
         run.writeVerdict(
-                new RunVerdict(
-                        invalid,
-                        List.of(),
-                        List.of(),
-                        Optional.of(new BugLabel("some-bug", false, "the version differs", "upgrade", "", false)),
-                        Optional.empty(),
-                        false),
+                Judge.run(
+                        Observed.of(invalid, List.of(), false),
+                        new Attribution(
+                                List.of(),
+                                Optional.of(
+                                        new BugLabel("some-bug", false, "the version differs", "upgrade", "", false)),
+                                Optional.empty()),
+                        List.of()),
                 List.of());
         assertThat(Explanation.of(run, Optional.empty()).cause().bug()).isEmpty();
         assertThat(Explanation.of(run, Optional.empty()).cause().description())
@@ -368,19 +371,29 @@ class RecognitionTest extends RecognitionFixture {
         expiredLease("a", 10, 2, 22.5);
         List<Evidence> listed = checker.check(history(), budget).evidence();
         CheckResult uncounted = CheckResult.invalid("lease", "some", Map.of(), listed);
-        CheckResult limits = CheckResult.of(Assessment.LIMITS, Verdict.INVALID, "slow", Map.of());
 
-        assertThat(classifyResults(limits, uncounted).failures())
+        assertThat(classifyResults(uncounted).failures())
                 .extracting(Failure::bug)
-                .containsExactly("", "");
+                .containsExactly("");
     }
 
     @Test
     void confirmsABugBesideAnExceededLimit() {
         pauseAndExpireMoreLeasesThanAReportLists();
-        CheckResult limits = CheckResult.of(Assessment.LIMITS, Verdict.INVALID, "slow", Map.of());
+        CheckedRun run = checkedRun("etcd", ETCD);
+        Observed slow = run.observed().withLimits(new MeasuredLimits("slow", Map.of("p99", "slow"), false));
 
-        assertThat(classifyResults(limits, checker.check(history(), budget))
+        assertThat(new CheckedRun(
+                                run.record(),
+                                run.archive(),
+                                run.system(),
+                                run.suspect(),
+                                run.checkers(),
+                                budget,
+                                slow,
+                                Failure::comparison)
+                        .judge(Baseline.EMPTY, _ -> {})
+                        .attribution()
                         .label()
                         .orElseThrow()
                         .confirmed())
@@ -430,7 +443,7 @@ class RecognitionTest extends RecognitionFixture {
                 checked.result(),
                 List.of(),
                 LogFormat.of(etcd));
-        new CheckedRun(record, HistoryArchive.of(record.history()), Optional.of(etcd), List.of(checker), budget, false)
+        new CheckedRun(record, HistoryArchive.of(record.history()), Optional.of(etcd), List.of(checker), budget)
                 .conclude(run, Baseline.EMPTY, line -> {});
         return Explanation.of(run, Optional.empty()).cause().description();
     }
@@ -518,13 +531,14 @@ class RecognitionTest extends RecognitionFixture {
     }
 
     /** Classifies the run as if its checkers had returned these results. */
-    private RunVerdict classifyResults(CheckResult... parts) {
+    private Attribution classifyResults(CheckResult... parts) {
         RunRecord run = record("etcd", ETCD).with(CheckResult.compose("run", List.of(parts)), List.of());
         return Recognition.classify(
-                run,
-                HistoryArchive.of(run.history()),
-                bugsOf(run.info()),
-                List.of(new StoreChecker(), checker),
-                budget);
+                        run,
+                        HistoryArchive.of(run.history()),
+                        bugsOf(run.info()),
+                        List.of(new StoreChecker(), checker),
+                        budget)
+                .attribution();
     }
 }

@@ -14,10 +14,11 @@ import io.schism.checkers.store.StoreChecker;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.etcd.spi.settings.EtcdIssue;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,10 +120,8 @@ class ServerRecognitionTest {
         List<Guarantee> avoided = EtcdIssue.avoided("store", Set.of());
 
         assertThat(verdict("etcd", Map.of("version", version), CREATED + call, avoided)
-                        .result()
-                        .parts()
-                        .get(0)
-                        .guarantees())
+                        .observed()
+                        .avoided())
                 .filteredOn(Guarantee::skippedThroughout)
                 .map(Guarantee::id)
                 .contains("etcd-early-progress")
@@ -130,12 +129,12 @@ class ServerRecognitionTest {
     }
 
     private static List<String> bugs(String system, Map<String, String> settings, String lines) {
-        return verdict(system, settings, lines, List.of()).failures().stream()
+        return verdict(system, settings, lines, List.of()).attribution().failures().stream()
                 .map(Failure::bug)
                 .toList();
     }
 
-    private static RunVerdict verdict(
+    private static Result verdict(
             String system, Map<String, String> settings, String lines, List<Guarantee> notTested) {
         List<Operation> operations = new ArrayList<>();
         for (String line : lines.strip().split("\n")) {
@@ -152,8 +151,7 @@ class ServerRecognitionTest {
         }
         History history = History.of(operations);
         Checker checker = new StoreChecker();
-        CheckResult result = CheckResult.compose(
-                "run", List.of(checker.check(history, Budget.ofDefaults()).withGuarantees(notTested)));
+        CheckResult result = CheckResult.compose("run", List.of(checker.check(history, Budget.ofDefaults())));
         RunInfo info = new RunInfo(
                 "store",
                 system,
@@ -171,10 +169,12 @@ class ServerRecognitionTest {
                         new RunRecord(info, history, List.of(), result, List.of(), List.of()),
                         HistoryArchive.of(history),
                         Optional.of(RecognitionFixture.PLUGINS.system(system)),
+                        Optional.of(RecognitionFixture.PLUGINS.system(system)),
                         List.of(checker),
                         Budget.ofDefaults(),
-                        false)
-                .verdict(Baseline.EMPTY, Assertions::fail);
+                        Observed.of(result).withAvoided(notTested),
+                        Failure::comparison)
+                .judge(Baseline.EMPTY, Assertions::fail);
     }
 
     private static Object parse(String json) {

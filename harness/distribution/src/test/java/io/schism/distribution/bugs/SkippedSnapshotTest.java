@@ -13,8 +13,8 @@ import io.schism.checkers.store.StoreChecker;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.nemesis.Verification;
 import io.schism.results.RoleChange;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.NodeEvent;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ class SkippedSnapshotTest extends RecognitionFixture {
         script(SNAPSHOT, 1);
         CheckedRun run = checkedRun("etcd", ETCD);
 
-        RunVerdict verdict = run.verdict(shippedBaseline(), problem -> {});
+        Result verdict = run.judge(shippedBaseline(), problem -> {});
 
         assertThat(verdict.rejected()).isEmpty();
         assertThat(verdict.verdict()).isEqualTo(Verdict.UNKNOWN);

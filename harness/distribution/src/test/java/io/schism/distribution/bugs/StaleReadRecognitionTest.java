@@ -3,7 +3,6 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.HistoryArchive;
@@ -11,9 +10,11 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.store.CheckerList;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,18 +60,23 @@ class StaleReadRecognitionTest extends RecognitionFixture {
     void detectedBugIsNotListedAsNotTested() {
         staleRead("a", 2);
         ExemptionRule avoided = new ExemptionRule("avoided-bug", "clients avoid it");
-        CheckResult scope = CheckResult.valid("scope", "left out")
-                .withGuarantees(List.of(
-                        Guarantee.skipped("ratis-linearizable-reads", avoided), Guarantee.skipped("other", avoided)));
-        others = List.of(scope);
+        List<Guarantee> leftOut =
+                List.of(Guarantee.skipped("ratis-linearizable-reads", avoided), Guarantee.skipped("other", avoided));
         RunRecord run = record("ratis", RATIS);
         Optional<DatabaseProvider> system = Optional.of(Plugins.installed().system("ratis"));
 
-        RunVerdict verdict = new CheckedRun(
-                        run, HistoryArchive.of(run.history()), system, List.of(checker), budget, false)
-                .verdict(Baseline.EMPTY, problem -> {});
+        Result verdict = new CheckedRun(
+                        run,
+                        HistoryArchive.of(run.history()),
+                        system,
+                        system,
+                        List.of(checker),
+                        budget,
+                        Observed.of(run.result()).withAvoided(leftOut),
+                        Failure::comparison)
+                .judge(Baseline.EMPTY, problem -> {});
 
-        assertThat(verdict.result().notTested()).containsExactly("other");
+        assertThat(CheckerList.combined(verdict).notTested()).containsExactly("other");
     }
 
     @Test

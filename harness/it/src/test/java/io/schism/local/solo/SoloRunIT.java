@@ -29,8 +29,8 @@ class SoloRunIT {
     void passesKillsAndPartitionsWithAJournal() {
         RunOutcome outcome = run(Map.of());
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
-        assertThat(outcome.result().parts())
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().parts())
                 .filteredOn(part -> part.checker().equals("nemesis"))
                 .singleElement()
                 .satisfies(part -> assertThat(part.details().get("verified")).isNotEqualTo(0));
@@ -41,8 +41,8 @@ class SoloRunIT {
     void reportsInvalidWhenKilledNodeLosesData() {
         RunOutcome outcome = run(Map.of("journal", "off"));
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(outcome.result().parts())
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.combined().parts())
                 .filteredOn(part -> part.verdict() == Verdict.INVALID)
                 .extracting(CheckResult::checker)
                 .containsExactly("linearizable");

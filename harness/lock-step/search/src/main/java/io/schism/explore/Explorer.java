@@ -24,8 +24,8 @@ import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.results.spi.report.OpeningText;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.RunInfo;
-import io.schism.results.spi.verdict.Decision;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -227,8 +227,8 @@ public final class Explorer {
                         schedule + " is a schedule of " + steps.system() + ", not of " + system.name());
             }
             ScheduleReplay.Outcome result = new ScheduleReplay(target(), steps).execute();
-            List<String> old = result.run().verdict().accepted().stream()
-                    .map(Decision::describe)
+            List<String> old = result.run().result().passing().stream()
+                    .map(Finding::describe)
                     .toList();
             return requireValid(result.run(), old, "", result.story(), result.also(), Optional.of(schedule));
         } catch (IOException e) {
@@ -256,14 +256,14 @@ public final class Explorer {
             Optional<FailureStory> story,
             Optional<String> also,
             Optional<Path> schedule) {
-        if (outcome.verdict().verdict() == Verdict.VALID) {
-            PassedTest.print(outcome.record(), outcome.verdict(), old, outcome.directory());
+        if (outcome.result().verdict() == Verdict.VALID) {
+            PassedTest.print(outcome.record(), outcome.result(), old, outcome.directory());
             return outcome.directory();
         }
         RunInfo info = outcome.record().info();
         List<String> lines = new ArrayList<>();
         OpeningText.junit(
-                        FailureStory.opening(outcome.verdict(), story),
+                        FailureStory.opening(outcome.result(), story),
                         info.workload() + " on " + info.software() + suffix)
                 .lines()
                 .forEach(lines::add);

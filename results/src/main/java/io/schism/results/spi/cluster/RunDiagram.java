@@ -2,7 +2,6 @@ package io.schism.results.spi.cluster;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.Texts;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
@@ -150,8 +149,7 @@ public final class RunDiagram {
         if (failure.checker().equals(ApplicationEvents.RESULT)) {
             return ApplicationEvents.story(run, failure);
         }
-        CheckResult result = Objects.requireNonNull(run.result());
-        Optional<Evidence> evidence = failure.evidenceIn(result);
+        Optional<Evidence> evidence = Optional.ofNullable(failure.evidence());
         long time = failure.time().stream().reduce(diagram.end(), Math::min);
         if (evidence.isEmpty()) {
             return failure.nodes().isEmpty() ? List.of() : Facts.of(run, failure.nodes(), time);

@@ -1,13 +1,12 @@
 package io.schism.results.spi.comparison;
 
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Trials;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a lock-step search has learned about the change between the reference and the tested build. Stored as
- * {@value #FILE}. Its new failure is in the {@link RunVerdict}, and its old ones in the {@link ReferenceComparison}.
+ * {@value #FILE}. Its new failure is in the {@link Result}, and its old ones in the {@link ReferenceComparison}.
  * Immutable.
  *
  * @param change which of the changed lines ran

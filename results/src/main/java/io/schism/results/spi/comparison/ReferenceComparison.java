@@ -1,7 +1,6 @@
 package io.schism.results.spi.comparison;
 
 import io.schism.results.spi.result.Finding;
-import io.schism.results.spi.verdict.Assessment;
 import java.util.List;
 
 /**
@@ -26,7 +25,7 @@ public record ReferenceComparison(
     /** The name of the file in a run directory. */
     public static final String FILE = "comparison.json";
 
-    /** The {@linkplain Assessment#obstacles obstacle} of a search that has too few episodes for a change to pass. */
+    /** The obstacle of a search that has too few episodes for a change to pass. */
     public static final String TOO_FEW_EPISODES = "too-few-episodes";
 
     /** The obstacle of a search that has an {@linkplain #undecided undecided} failure. */

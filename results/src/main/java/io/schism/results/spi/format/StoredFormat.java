@@ -105,6 +105,13 @@ public final class StoredFormat<T> {
         return new StoredFormat<>(type, fromRecord.andThen(reader), writer.andThen(toRecord), amendment, migrations);
     }
 
+    /** Returns this format for reading a part of its records. It cannot write. */
+    public <V> StoredFormat<V> reading(Function<T, V> reader) {
+        return as(reader, _ -> {
+            throw new IllegalStateException("a part of a record cannot be written");
+        });
+    }
+
     /** Returns the version that is written. */
     public int version() {
         return migrations.size() + 1;

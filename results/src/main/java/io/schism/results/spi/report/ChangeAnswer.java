@@ -5,9 +5,9 @@ import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +66,8 @@ public record ChangeAnswer(String label, String title, String text, List<String>
     }
 
     /** Says whether the tested build has a failure that the reference lacks. */
-    static ChangeAnswer newFailures(RunVerdict verdict, ReferenceComparison comparison) {
-        Optional<Failure> found = newFailure(verdict, comparison);
+    static ChangeAnswer newFailures(Result result, ReferenceComparison comparison) {
+        Optional<Failure> found = newFailure(result, comparison);
         List<String> undecided = comparison.undecided().stream()
                 .map(finding -> "undecided: " + finding.describeAnomalies() + " (" + finding.reproducerName() + "); "
                         + finding.lead().comparison().describe())
@@ -82,7 +82,7 @@ public record ChangeAnswer(String label, String title, String text, List<String>
         } else if (!undecided.isEmpty()) {
             text = "unknown: " + Formats.count(undecided.size(), "failure") + " could be old or new";
         } else {
-            text = switch (verdict.verdict()) {
+            text = switch (result.verdict()) {
                 case VALID -> "no new failure in " + episodes;
                 case UNKNOWN -> "unknown: the search of " + episodes + " was inconclusive";
                 case INVALID -> "none shown in " + episodes + "; the failure is old, and --against would accept it";
@@ -92,10 +92,10 @@ public record ChangeAnswer(String label, String title, String text, List<String>
     }
 
     /** Without {@code --against}, a run also rejects the failures that the comparison lists. Those are not new. */
-    static Optional<Failure> newFailure(RunVerdict verdict, ReferenceComparison comparison) {
-        List<Failure> rejected = verdict.decisions().stream()
-                .filter(decision -> decision.status() == Status.NEW)
-                .flatMap(decision -> decision.failures().stream())
+    static Optional<Failure> newFailure(Result result, ReferenceComparison comparison) {
+        List<Failure> rejected = result.decided().stream()
+                .filter(finding -> finding.status() == Status.NEW)
+                .flatMap(finding -> finding.failures().stream())
                 .toList();
         boolean listed = Stream.concat(comparison.old().stream(), comparison.undecided().stream())
                 .flatMap(finding -> finding.anomalies().stream())

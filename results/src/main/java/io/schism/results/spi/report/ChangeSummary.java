@@ -4,10 +4,10 @@ import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunFile;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,17 +47,17 @@ public record ChangeSummary(
      *
      * @throws io.schism.results.spi.store.RunStoreException if a file is damaged
      */
-    public static Optional<ChangeSummary> read(RunInfo info, RunVerdict verdict, Path directory) {
-        return RunFile.COMPARISON.read(directory).map(comparison -> of(info, verdict, directory, comparison));
+    public static Optional<ChangeSummary> read(RunInfo info, Result result, Path directory) {
+        return RunFile.COMPARISON.read(directory).map(comparison -> of(info, result, directory, comparison));
     }
 
     /** Like {@link #read}, for a comparison that is at hand. */
-    public static ChangeSummary of(RunInfo info, RunVerdict verdict, Path directory, ReferenceComparison comparison) {
+    public static ChangeSummary of(RunInfo info, Result result, Path directory, ReferenceComparison comparison) {
         ReferenceComparison.Build reference = comparison.reference();
         Optional<ChangeReport> change = RunFile.CHANGE.read(directory).filter(_ -> !reference.unchanged());
-        ChangeAnswer failures = ChangeAnswer.newFailures(verdict, comparison);
+        ChangeAnswer failures = ChangeAnswer.newFailures(result, comparison);
         boolean endedEarly = change.isPresent()
-                && ChangeAnswer.newFailure(verdict, comparison).isPresent();
+                && ChangeAnswer.newFailure(result, comparison).isPresent();
         boolean onlySettingsDiffer =
                 info.build().equals(reference.describe()) && !info.settings().isEmpty();
         String settings = onlySettingsDiffer ? " with " + info.describeSettings() : "";

@@ -2,10 +2,10 @@ package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunFile;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,11 +23,11 @@ record ComparisonSection(ChangeSummary change, List<Row> rows) {
             String length) {}
 
     /** Reads the comparison of a run; empty if it had no reference. */
-    static Optional<ComparisonSection> read(RunInfo info, RunVerdict verdict, RunDirectory directory) {
+    static Optional<ComparisonSection> read(RunInfo info, Result result, RunDirectory directory) {
         return RunFile.COMPARISON
                 .read(directory.path())
                 .map(comparison -> new ComparisonSection(
-                        ChangeSummary.of(info, verdict, directory.path(), comparison),
+                        ChangeSummary.of(info, result, directory.path(), comparison),
                         Stream.concat(comparison.undecided().stream(), comparison.old().stream())
                                 .map(ComparisonSection::row)
                                 .toList()));

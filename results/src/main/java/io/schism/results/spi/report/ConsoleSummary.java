@@ -17,10 +17,9 @@ import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.store.CheckerList;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
-import io.schism.results.spi.verdict.StorageFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,21 +43,15 @@ public final class ConsoleSummary {
     private final SummaryLayout layout = new SummaryLayout();
     private final ConsoleStyle style;
     private final RunRecord run;
-    private final RunVerdict verdict;
+
     private final Result result;
     private final Opening opening;
 
-    private ConsoleSummary(RunRecord run, RunVerdict verdict, boolean colours) {
+    private ConsoleSummary(RunRecord run, Result result, boolean colours) {
         this.style = new ConsoleStyle(colours);
         this.run = run;
-        this.verdict = verdict;
-        this.result = Result.of(verdict);
+        this.result = result;
         this.opening = Opening.of(result);
-    }
-
-    /** Like {@link #of(RunRecord, RunVerdict, String, boolean)}, for a run whose failures have not been decided. */
-    public static String of(RunRecord run, String directory, boolean colours) {
-        return of(run, Report.undecided(run), directory, colours);
     }
 
     /**
@@ -67,8 +60,8 @@ public final class ConsoleSummary {
      * @param directory the run directory, as the user typed it
      * @param colours whether to use ANSI colours
      */
-    public static String of(RunRecord run, RunVerdict verdict, String directory, boolean colours) {
-        ConsoleSummary summary = new ConsoleSummary(run, verdict, colours);
+    public static String of(RunRecord run, Result result, String directory, boolean colours) {
+        ConsoleSummary summary = new ConsoleSummary(run, result, colours);
         Optional<Failure.Card> card = summary.card(directory);
         summary.opening(card);
         summary.events();
@@ -85,11 +78,11 @@ public final class ConsoleSummary {
      *
      * @param directory the run directory
      */
-    public static String ofFailure(RunRecord run, RunVerdict verdict, String directory) {
-        if (verdict.verdict() != Verdict.INVALID) {
-            return of(run, verdict, directory, false);
+    public static String ofFailure(RunRecord run, Result result, String directory) {
+        if (result.verdict() != Verdict.INVALID) {
+            return of(run, result, directory, false);
         }
-        ConsoleSummary summary = new ConsoleSummary(run, verdict, false);
+        ConsoleSummary summary = new ConsoleSummary(run, result, false);
         summary.opening(summary.card(directory));
         run.notes().forEach(note -> summary.paragraph("note", note));
         summary.nextSteps(Optional.empty(), directory);
@@ -98,9 +91,8 @@ public final class ConsoleSummary {
 
     /** Returns the card of the worst finding, which has one once it has an id. */
     private Optional<Failure.Card> card(String directory) {
-        return result.findings().stream()
+        return result.decided().stream()
                 .findFirst()
-                .filter(worst -> !worst.id().isEmpty())
                 .map(worst -> Report.card(run, worst.id(), worst.failures(), directory));
     }
 
@@ -115,34 +107,34 @@ public final class ConsoleSummary {
         if (result.verdict() != Verdict.VALID) {
             evidence(card);
         }
-        List<Assessment.Row> rows = RunBanner.limits(verdict);
+        List<Assessment.Row> rows = RunBanner.limits(result);
         if (!rows.isEmpty()) {
             blankLine();
             rows.forEach(row ->
                     paragraph(Priority.DETAIL, "", row.name() + ": " + row.verdict() + " (" + row.reason() + ")"));
         }
         blankLine();
-        layout.add(Priority.ESSENTIAL, OpeningText.gaps(opening, Report.hint(run, verdict), style));
+        layout.add(Priority.ESSENTIAL, OpeningText.gaps(opening, Report.hint(run, result), style));
     }
 
     private void evidence(Optional<Failure.Card> card) {
         boolean ledByReason = opening.furtherFinding().isEmpty();
         card.filter(any -> !ledByReason).ifPresent(worst -> worst.events().forEach(event -> paragraph("", event)));
-        CheckerSection.checkers(verdict.result()).stream()
+        CheckerList.of(result.observed()).stream()
                 .filter(checker -> checker.verdict() == Verdict.UNKNOWN)
-                .skip(verdict.result().verdict() == Verdict.UNKNOWN ? 1 : 0) // the reason is that of the first
+                .skip(result.withoutBaseline() == Verdict.UNKNOWN ? 1 : 0) // the reason is that of the first
                 .filter(checker -> !checker.checker().equals(Assessment.LIMITS)) // they have a row of their own
                 .forEach(checker -> paragraph("", "also unknown, " + checker.checker() + ": " + checker.reason()));
-        if (verdict.result().verdict() == Verdict.INVALID) {
-            violation(verdict.result(), ledByReason);
+        if (result.withoutBaseline() == Verdict.INVALID) {
+            violation(ledByReason);
             furtherFailures();
         }
     }
 
-    private void violation(CheckResult checked, boolean ledByReason) {
+    private void violation(boolean ledByReason) {
         RunDiagram diagram = RunDiagram.of(run, Report.end(run));
         if (ledByReason && diagram.drawsLaterViolation()) {
-            facts(diagram.eventsBefore(Failure.in(checked).get(0)));
+            facts(diagram.eventsBefore(result.observed().failures().get(0)));
             return;
         }
         if (!diagram.table().isEmpty()) {
@@ -165,7 +157,7 @@ public final class ConsoleSummary {
 
     /** Counts the failures by kind, and describes the findings after the worst. */
     private void furtherFailures() {
-        List<Failure> violations = verdict.failures().stream()
+        List<Failure> violations = result.attribution().failures().stream()
                 .filter(failure -> !failure.exceedsLimit())
                 .toList();
         List<Failure> anomalies = violations.stream()
@@ -194,7 +186,7 @@ public final class ConsoleSummary {
     }
 
     private void events() {
-        RunDescription.guarantee(run).ifPresent(sentence -> paragraph("model", sentence));
+        RunDescription.guarantee(run, result.withoutBaseline()).ifPresent(sentence -> paragraph("model", sentence));
         load();
         errors(Aggregates.of(run).unexpected(), run.isExcerpt() ? "history/" : "history.jsonl");
         for (CheckResult checker : CheckerSection.checkers(run.result())) {
@@ -207,7 +199,8 @@ public final class ConsoleSummary {
         CheckerSection.checkers(run.result()).stream()
                 .filter(checker -> checker.checker().equals(ProtocolReport.NAME))
                 .forEach(checker -> protocol(checker, run.info()));
-        RunDescription.caveats(run).forEach(concern -> paragraph(Priority.NOTE, "note", concern));
+        RunDescription.caveats(run, result.withoutBaseline())
+                .forEach(concern -> paragraph(Priority.NOTE, "note", concern));
         blankLine();
     }
 
@@ -243,7 +236,7 @@ public final class ConsoleSummary {
         AvailabilityMetrics availability = AvailabilityMetrics.in(RunDescription.availability(run));
         List<Tables.Gaps> gaps = Tables.Gaps.of(availability);
         unavailability("max unavailable", gaps, Tables.Gaps::longest);
-        if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
+        if (result.observed().failed()) {
             return; // keep the violation on screen
         }
         // Also print the unavailability while a majority was up, which --max-outage limits.
@@ -301,7 +294,7 @@ public final class ConsoleSummary {
             line("id", Texts.oneLine(worst.id()));
             line("build", Texts.oneLine(worst.build()));
         });
-        if (!StorageFailure.isIn(verdict.result()) || Files.exists(Path.of(directory, "report.html"))) {
+        if (result.observed().unwritten().isEmpty() || Files.exists(Path.of(directory, "report.html"))) {
             command("report", directory + "/report.html");
         }
         if (run.info().commandLine().isEmpty()) {

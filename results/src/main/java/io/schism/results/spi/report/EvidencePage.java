@@ -2,15 +2,14 @@ package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.TimeFormat;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.results.internal.timeline.Timeline;
 import io.schism.results.spi.metrics.OperationMetrics;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.result.Opening;
-import io.schism.results.spi.result.RunScope;
-import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.store.CheckerList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,31 +24,31 @@ final class EvidencePage {
     private EvidencePage() {}
 
     /** Implements {@link Report#ofHistory}. */
-    static String html(String name, History history, CheckResult result, List<String> command) {
+    static String html(String name, History history, Result result, List<String> command) {
         EvidenceSections evidence = EvidenceSections.of(
-                result, new EvidenceSection.Context(history, List.of(), null, MAX_SURROUNDING_CALLS));
+                result.checks(), new EvidenceSection.Context(history, List.of(), null, MAX_SURROUNDING_CALLS));
         RunMetrics metrics = RunMetrics.of(history);
         OperationMetrics all = metrics.all();
-        RunVerdict verdict = RunVerdict.of(result);
+
         String operations = Formats.count(all.total(), "operation") + ": " + Formats.count(all.ok()) + " ok, "
                 + Formats.count(all.preconditionFailed() + all.unavailable()) + " failed, "
                 + Formats.count(all.info()) + " indeterminate" + RunDescription.bookkeeping(metrics);
         Model model = new Model(
                 new Banner(
-                        Opening.of(verdict),
+                        Opening.of(result),
                         name,
                         List.of(),
-                        VerdictMeaning.of(verdict, TimeFormat.SECONDS) + " " + operations + ".",
+                        VerdictMeaning.of(result, TimeFormat.SECONDS) + " " + operations + ".",
                         true,
                         false),
-                ScopeTable.of(RunScope.of(result)),
+                ScopeTable.of(result.scope()),
                 evidence,
-                CheckerSection.of(CheckerSection.checkers(result), TimeFormat.SECONDS),
+                CheckerSection.of(CheckerList.of(result.observed()), TimeFormat.SECONDS),
                 Tables.Metrics.of(metrics.operations()),
                 CommandLine.of(command));
         record Data(Map<String, Timeline> timelines, ChartData.@Nullable Charts charts) {}
         return Page.withCharts(
-                verdict.status() + ": " + name, "evidence-page", model, new Data(evidence.drawings(), null));
+                result.status() + ": " + name, "evidence-page", model, new Data(evidence.drawings(), null));
     }
 
     /** The model for {@code evidence-page.mustache}. */

@@ -2,13 +2,11 @@ package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.TimeFormat;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.Exemption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Describes which guarantees a check tested, and which cases it excused. Immutable. */
 record GuaranteeSummary(List<Guarantee> guarantees, TimeFormat times) {
@@ -21,11 +19,6 @@ record GuaranteeSummary(List<Guarantee> guarantees, TimeFormat times) {
 
     /** The cases of a row that one rule excused. */
     record Reason(String cases, String rule, String description, String scopes) {}
-
-    /** Returns the summary of a result and its parts, which is empty without a result. */
-    static GuaranteeSummary of(@Nullable CheckResult result, TimeFormat times) {
-        return new GuaranteeSummary(result == null ? List.of() : result.allGuarantees(), times);
-    }
 
     public boolean any() {
         return !guarantees.isEmpty();

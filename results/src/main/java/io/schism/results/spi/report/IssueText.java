@@ -3,11 +3,11 @@ package io.schism.results.spi.report;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;
 import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +33,7 @@ final class IssueText {
     /** Returns the report. Its first line is the title. */
     static String of(
             RunRecord run,
-            RunVerdict verdict,
+            Result result,
             String title,
             Optional<BugLabel> bug,
             RunDiagram diagram,
@@ -41,7 +41,7 @@ final class IssueText {
             Path directory) {
         IssueText issue = new IssueText(run, LeaseIds.of(run, logs.format()), new LocalPaths(run.info(), directory));
         issue.paragraph("# " + issue.escape(title));
-        issue.outcome(verdict, bug, diagram);
+        issue.outcome(result, bug, diagram);
         issue.logs(logs);
         issue.setup();
         issue.steps();
@@ -55,9 +55,9 @@ final class IssueText {
         return issue.text.toString().stripTrailing() + "\n";
     }
 
-    private void outcome(RunVerdict verdict, Optional<BugLabel> bug, RunDiagram diagram) {
-        paragraph(OpeningText.markdown(Opening.of(verdict).map(this::portable), ""));
-        paragraph(escape(VerdictMeaning.of(verdict, info.timeFormat())));
+    private void outcome(Result result, Optional<BugLabel> bug, RunDiagram diagram) {
+        paragraph(OpeningText.markdown(Opening.of(result).map(this::portable), ""));
+        paragraph(escape(VerdictMeaning.of(result, info.timeFormat())));
         bug.ifPresent(label -> paragraph(escape(label.summary())));
         if (!diagram.table().isEmpty()) {
             paragraph("## Evidence");

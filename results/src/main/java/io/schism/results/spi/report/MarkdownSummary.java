@@ -5,9 +5,9 @@ import static io.schism.results.spi.report.MarkdownText.escape;
 import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.report.ChangeSummary.ChangeExample;
 import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +18,11 @@ final class MarkdownSummary {
     private MarkdownSummary() {}
 
     /** Returns the verdict and, if the run had a reference, the answers about the change. */
-    static String of(RunRecord run, RunVerdict verdict, Path directory) {
+    static String of(RunRecord run, Result result, Path directory) {
         RunInfo info = run.info();
         List<String> blocks = new ArrayList<>();
-        blocks.add(OpeningText.markdown(Opening.of(verdict), info.workload() + " on " + info.software()));
-        ChangeSummary.read(info, verdict, directory).ifPresent(change -> addChange(blocks, change));
+        blocks.add(OpeningText.markdown(Opening.of(result), info.workload() + " on " + info.software()));
+        ChangeSummary.read(info, result, directory).ifPresent(change -> addChange(blocks, change));
         if (!info.commandLine().isEmpty()) {
             blocks.add("To repeat this run:");
             blocks.add(MarkdownText.block("sh", CommandLine.of(info.commandLine())));

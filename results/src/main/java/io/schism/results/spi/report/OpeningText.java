@@ -4,6 +4,7 @@ import static io.schism.results.spi.report.MarkdownText.escape;
 
 import io.schism.base.spi.text.ConsoleText;
 import io.schism.base.spi.text.Texts;
+import io.schism.checkers.Verdict;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.result.Opening;
 import java.util.ArrayList;
@@ -56,7 +57,12 @@ public final class OpeningText {
 
     /** Returns the symbol before the title. A passing result in a warning color is not unknown, and has its own. */
     public static String glyph(Opening opening) {
-        return opening.color() == opening.verdict() ? Page.glyph(opening.verdict()) : "!";
+        return glyph(opening.verdict(), opening.color());
+    }
+
+    /** Returns the symbol of a verdict that has the color of another. */
+    public static String glyph(Verdict verdict, Verdict color) {
+        return color == verdict ? Page.glyph(verdict) : "!";
     }
 
     /** Returns a heading of the second level and some paragraphs, without a final newline. */

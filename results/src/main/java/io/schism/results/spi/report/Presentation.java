@@ -7,9 +7,10 @@ import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.cluster.FaultStep;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.metrics.RunMetrics;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,8 +42,8 @@ sealed class Presentation permits StepPresentation {
     }
 
     /** Summarizes the run in sentences. */
-    List<String> summary(RunMetrics metrics) {
-        return RunDescription.of(run, metrics);
+    List<String> summary(Verdict verdict, RunMetrics metrics) {
+        return RunDescription.of(run, verdict, metrics);
     }
 
     /** Explains the times in a table of events. */
@@ -52,7 +53,8 @@ sealed class Presentation permits StepPresentation {
 
     /** Returns whether the run goes on after its last request and its last fault, as a test's own code does. */
     boolean outlastsRequests() {
-        return !ApplicationEvents.of(run).events().isEmpty() || ApplicationEvents.onlyTestFailed(run.result());
+        return !ApplicationEvents.of(run).events().isEmpty()
+                || (run.result() != null && ApplicationEvents.onlyTestFailed(Failure.in(run.result())));
     }
 
     /** Returns the end of the viewer's time axis, given the time of its last Raft event, both in nanoseconds. */
@@ -99,7 +101,7 @@ sealed class Presentation permits StepPresentation {
     }
 
     /** Returns the content of {@code summary.md}, if the run has that file. */
-    Optional<String> markdown(RunVerdict verdict, Path directory) {
+    Optional<String> markdown(Result result, Path directory) {
         return Optional.empty();
     }
 }

@@ -1,7 +1,6 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Records;
@@ -20,16 +19,16 @@ import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.metrics.NodeRecovery;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.page.Page;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.ScopeHint;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.store.CheckerList;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.viewer.ViewerRecording;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -68,16 +67,16 @@ public final class Report {
      * Renders the page of a stored run, with its node logs and known bug. The page stays under 5 MB however long the
      * run was.
      *
-     * @param verdict the verdict that the page opens with
+     * @param result the verdict that the page opens with
      */
-    public static String html(RunRecord run, RunVerdict verdict, RunDirectory directory, LogFormat logFormat) {
+    public static String html(RunRecord run, Result result, RunDirectory directory, LogFormat logFormat) {
         String path = directory.path().toString();
         Stored stored = new Stored(
-                Optional.of(verdict),
+                result,
                 directory.readBugLabel(),
                 directory.readCards().stream().findFirst(),
                 directory.readSteps(),
-                ComparisonSection.read(run.info(), verdict, directory));
+                ComparisonSection.read(run.info(), result, directory));
         MergedLog logs = logs(run, directory, logFormat, MAX_LOG_BYTES);
         long violation =
                 run.result() == null ? -1 : run.result().firstViolationTime().orElse(-1);
@@ -101,7 +100,7 @@ public final class Report {
 
     /** What a run has stored about its failures. */
     private record Stored(
-            Optional<RunVerdict> verdict,
+            Result result,
             Optional<BugLabel> bug,
             Optional<Failure.Card> card,
             List<String> steps,
@@ -126,27 +125,21 @@ public final class Report {
      *
      * @param directory the run directory, as the user typed it
      */
-    public static String html(RunRecord run, String directory) {
+    public static String html(RunRecord run, Result result, String directory) {
         return withoutLogs(
                         run,
                         directory,
-                        new Stored(Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Optional.empty()),
+                        new Stored(result, Optional.empty(), Optional.empty(), List.of(), Optional.empty()),
                         CrashPointTable.EMPTY,
                         TraceExcerpt.of(run, Optional.empty()))
                 .html();
     }
 
-    /** Returns the verdict of a run whose failures have not been decided, or that was not even checked. */
-    static RunVerdict undecided(RunRecord run) {
-        return RunVerdict.of(Objects.requireNonNullElseGet(
-                run.result(), () -> CheckResult.unknown("run", "the run ended before its history was checked")));
-    }
-
     /** Says how another run in real time can close the gaps of one that has found no violation. */
-    static Optional<String> hint(RunRecord run, RunVerdict verdict) {
-        return verdict.verdict() == Verdict.INVALID || run.info().inLockStep()
+    static Optional<String> hint(RunRecord run, Result result) {
+        return result.verdict() == Verdict.INVALID || run.info().inLockStep()
                 ? Optional.empty()
-                : ScopeHint.of(RunScope.of(verdict.result()), run.info(), run.faults());
+                : ScopeHint.of(result.scope(), run.info(), run.faults());
     }
 
     private static int bytes(String html) {
@@ -193,14 +186,14 @@ public final class Report {
                 maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
         Presentation presentation = Presentation.of(run);
-        RunVerdict verdict = stored.verdict().orElseGet(() -> undecided(run));
+        Result result = stored.result();
         // What is stored does not apply if the history was checked again with another result.
-        boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
+        boolean invalid = result.observed().failed();
         Optional<BugLabel> bug = stored.bug().filter(_ -> invalid);
         Optional<Failure.Card> card = stored.card().filter(_ -> invalid);
-        String heading = heading(run, verdict, evidence);
+        String heading = heading(run, result, evidence);
         Banner banner =
-                RunBanner.of(verdict, info.timeFormat(), heading, presentation.subject() + ", " + setup(info), bug);
+                RunBanner.of(result, info.timeFormat(), heading, presentation.subject() + ", " + setup(info), bug);
         LeaseIds leaseIds = LeaseIds.of(run, logs.format());
         var chartSection = new ReportModel.ChartSection(
                 !charts.empty(),
@@ -225,12 +218,10 @@ public final class Report {
                         ? replay(
                                 info,
                                 directory,
-                                verdict.decisions().stream()
-                                        .map(Decision::failure)
-                                        .toList())
+                                result.decided().stream().map(Finding::failure).toList())
                         : null,
-                CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()),
-                IssueText.of(run, verdict, heading, bug, cluster, logs, Path.of(directory)),
+                CommandLine.schism(List.of("check", directory)) + budgetOption(result.withoutBaseline()),
+                IssueText.of(run, result, heading, bug, cluster, logs, Path.of(directory)),
                 Tables.Setting.of(info.configuration()),
                 info.versions().entrySet().stream()
                         .map(version -> new Tables.Setting(version.getKey(), version.getValue()))
@@ -239,7 +230,7 @@ public final class Report {
         ReportModel model = new ReportModel(
                 banner,
                 new ReportModel.FailureOverview(
-                        verdict.decisions(),
+                        result.decided(),
                         stored.comparison().orElse(null),
                         card.orElse(null),
                         card.filter(lead -> banner.opening().furtherFinding().isPresent()
@@ -252,15 +243,14 @@ public final class Report {
                 !info.nodes().isEmpty(),
                 recording.lockStep(),
                 new ReportModel.LogSection(logs, leaseIds, info.origin() == null),
-                presentation.summary(metrics),
+                presentation.summary(result.withoutBaseline(), metrics),
                 new ReportModel.Measurements(
                         chartSection, ResourceSection.of(run.resources()), points, faultSection, operationSection),
                 new ReportModel.CheckSections(
-                        ScopeTable.of(RunScope.of(verdict.result()))
-                                .withHint(hint(run, verdict).orElse("")),
-                        GuaranteeSummary.of(run.result(), info.timeFormat()),
+                        ScopeTable.of(result.scope()).withHint(hint(run, result).orElse("")),
+                        new GuaranteeSummary(result.observed().guarantees(), info.timeFormat()),
                         ProtocolSection.of(CheckerSection.checkers(run.result()), info.timeFormat()),
-                        CheckerSection.of(CheckerSection.checkers(run.result()), info.timeFormat())),
+                        CheckerSection.of(CheckerList.of(result.observed()), info.timeFormat())),
                 repeatSection);
         Data data = new Data(
                 evidence.drawings(),
@@ -281,7 +271,7 @@ public final class Report {
                 logs.empty() ? null : logs.json(),
                 leaseIds.all(),
                 info.origin() == null ? null : info.origin().toEpochMilli());
-        String title = verdict.status() + ": " + heading + ", seed " + info.seed();
+        String title = result.status() + ": " + heading + ", seed " + info.seed();
         return model.viewer()
                 ? Page.withViewer(title, "report", model, data)
                 : Page.withCharts(title, "report", model, data);
@@ -293,7 +283,7 @@ public final class Report {
      * @param name the history's file name
      * @param command the command that repeats the check, split into arguments; may be empty
      */
-    public static String ofHistory(String name, History history, CheckResult result, List<String> command) {
+    public static String ofHistory(String name, History history, Result result, List<String> command) {
         return EvidencePage.html(name, history, result, command);
     }
 
@@ -336,8 +326,8 @@ public final class Report {
     }
 
     /** Returns the content of {@code summary.md}; empty if the run has no such file. */
-    public static Optional<String> markdown(RunRecord run, RunVerdict verdict, Path directory) {
-        return Presentation.of(run).markdown(verdict, directory);
+    public static Optional<String> markdown(RunRecord run, Result result, Path directory) {
+        return Presentation.of(run).markdown(result, directory);
     }
 
     /** Returns the time of the run's last event, in nanoseconds since its start. */
@@ -353,18 +343,21 @@ public final class Report {
     }
 
     /** Suggests a larger budget for an unknown verdict, since the checker may have run out of time. */
-    private static String budgetOption(@Nullable CheckResult result) {
-        return result != null && result.verdict() == Verdict.UNKNOWN ? " --budget 10m" : "";
+    private static String budgetOption(Verdict ofRun) {
+        return ofRun == Verdict.UNKNOWN ? " --budget 10m" : "";
     }
 
     /** Names the anomaly and the system, or else the workload and the system. */
-    private static String heading(RunRecord run, RunVerdict verdict, EvidenceSections evidence) {
+    private static String heading(RunRecord run, Result result, EvidenceSections evidence) {
         RunInfo info = run.info();
-        if (ApplicationEvents.onlyTestFailed(run.result())) {
+        if (ApplicationEvents.onlyTestFailed(result.observed().failures())) {
             return info.testName().orElse("The test") + " failed";
         }
-        String subject = ApplicationEvents.onlyApplicationFailed(run.result()) ? "the application" : info.software();
-        return verdict.verdict() == Verdict.INVALID && evidence.any()
+        String subject =
+                ApplicationEvents.onlyApplicationFailed(result.observed().failures())
+                        ? "the application"
+                        : info.software();
+        return result.verdict() == Verdict.INVALID && evidence.any()
                 ? evidence.sections().get(0).title() + " in " + subject
                 : info.subject() + " on " + info.software();
     }

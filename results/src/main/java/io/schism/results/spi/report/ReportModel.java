@@ -3,7 +3,7 @@ package io.schism.results.spi.report;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;
-import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.util.Comparator;
@@ -26,15 +26,15 @@ record ReportModel(
     private static final int MAX_OPEN_STEPS = 30;
 
     record FailureOverview(
-            List<Decision> decisions,
+            List<Finding> findings,
             @Nullable ComparisonSection comparison,
             Failure.@Nullable Card card,
             boolean leadsWithCard,
             List<String> steps) {
         /** Returns the status of the failure on the card. */
         String cardStatus() {
-            return decisions.stream()
-                    .map(Decision::status)
+            return findings.stream()
+                    .map(Finding::status)
                     .max(Comparator.naturalOrder())
                     .orElse(Status.NEW)
                     .id();

@@ -6,9 +6,9 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.results.spi.report.Banner.Remark;
 import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,24 +23,24 @@ final class RunBanner {
      *
      * @param setup describes the run, without a final period
      */
-    static Banner of(RunVerdict run, TimeFormat times, String heading, String setup, Optional<BugLabel> bug) {
+    static Banner of(Result run, TimeFormat times, String heading, String setup, Optional<BugLabel> bug) {
         List<Remark> remarks = new ArrayList<>();
         bug.filter(label -> label.confirmed() || run.verdict() == Verdict.INVALID)
                 .ifPresent(label -> remarks.add(knownBug(label)));
         for (Assessment.Row row : limits(run)) {
             remarks.add(new Remark(row.name() + ": " + row.verdict(), "(" + row.reason() + ")", ""));
         }
-        run.decisions().stream()
-                .filter(decision -> decision.status() != Status.NEW)
-                .forEach(decision -> remarks.add(new Remark("", decision.describe(), "")));
+        run.decided().stream()
+                .filter(finding -> finding.status() != Status.NEW)
+                .forEach(finding -> remarks.add(new Remark("", finding.describe(), "")));
         brokenRules(run, times).ifPresent(text -> remarks.add(new Remark("", text, "protocol")));
         return new Banner(
                 Opening.of(run), heading, remarks, VerdictMeaning.of(run, times) + " " + setup + ".", true, true);
     }
 
     /** Returns the separate results for safety and limits; empty if the run had no limits. */
-    static List<Assessment.Row> limits(RunVerdict run) {
-        return Assessment.limits(run.result()).isPresent() ? run.assessment().summaryRows() : List.of();
+    static List<Assessment.Row> limits(Result run) {
+        return run.observed().limits().isPresent() ? run.assessment().summaryRows() : List.of();
     }
 
     private static Remark knownBug(BugLabel bug) {
@@ -55,13 +55,13 @@ final class RunBanner {
     }
 
     /** Explains the broken rules of Raft that leave the verdict alone. Beside a failure, they are a side issue. */
-    private static Optional<String> brokenRules(RunVerdict run, TimeFormat times) {
-        List<ProtocolSection> rules = ProtocolSection.of(CheckerSection.checkers(run.result()), times);
-        if (rules.isEmpty() || run.result().verdict() == Verdict.INVALID) {
+    private static Optional<String> brokenRules(Result run, TimeFormat times) {
+        List<ProtocolSection> rules = ProtocolSection.of(CheckerSection.checkers(run.checks()), times);
+        if (rules.isEmpty() || run.observed().failed()) {
             return Optional.empty();
         }
         if (rules.stream().allMatch(ProtocolSection::known)) {
-            return ProtocolReport.excusedIn(run.result())
+            return ProtocolReport.excusedIn(run.checks())
                     .map(excused -> "The messages between the nodes broke rules of Raft, " + excused
                             + ". On its own, that does not fail the run; a wrong result to a client would.");
         }

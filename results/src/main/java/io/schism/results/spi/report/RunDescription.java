@@ -33,9 +33,9 @@ final class RunDescription {
 
     private RunDescription() {}
 
-    static List<String> of(RunRecord run, RunMetrics metrics) {
+    static List<String> of(RunRecord run, Verdict verdict, RunMetrics metrics) {
         List<String> sentences = new ArrayList<>();
-        guarantee(run).ifPresent(sentences::add);
+        guarantee(run, verdict).ifPresent(sentences::add);
         sentences.add(load(run.info(), metrics));
         sentences.add(faults(run.faults()));
         int inApplication = ApplicationEvents.of(run).faults().size();
@@ -48,20 +48,20 @@ final class RunDescription {
                 .groups()
                 .forEach(error -> sentences.add("Unexpected error: " + error(error) + "."));
         CoverageSummary.in(run.result()).ifPresent(coverage -> sentences.add("Coverage: " + coverage + "."));
-        sentences.addAll(caveats(run));
+        sentences.addAll(caveats(run, verdict));
         return sentences;
     }
 
     /** Names the strongest guarantee that held, if the workload has a choice of them and the verdict is known. */
-    static Optional<String> guarantee(RunRecord run) {
+    static Optional<String> guarantee(RunRecord run, Verdict verdict) {
         return Optional.ofNullable(run.result())
-                .filter(result -> result.verdict() != Verdict.UNKNOWN)
+                .filter(_ -> verdict != Verdict.UNKNOWN)
                 .flatMap(HeldGuarantee::in)
                 .map(HeldGuarantee::describe);
     }
 
     /** Returns the caveats to the verdict: unverified faults, an unfinished run, and notes. */
-    static List<String> caveats(RunRecord run) {
+    static List<String> caveats(RunRecord run, Verdict verdict) {
         List<String> sentences = new ArrayList<>();
         run.faults().stream()
                 .filter(fault -> fault.begun() != null && !fault.verified())
@@ -87,7 +87,7 @@ final class RunDescription {
                 .map(RunDescription::asSentence)
                 .ifPresent(sentences::add);
         if (run.result() != null
-                && run.result().verdict() == Verdict.VALID
+                && verdict == Verdict.VALID
                 && Objects.equals(CoverageSummary.counts(run.result()).get(Coverage.RACING_WRITE), 0L)) {
             sentences.add("No two writes to the same key overlapped, so races between writers were not tested.");
         }

@@ -2,8 +2,8 @@ package io.schism.results.spi.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.metrics.RunMetrics;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +21,8 @@ final class StepPresentation extends Presentation {
     }
 
     @Override
-    List<String> summary(RunMetrics metrics) {
-        return RunDescription.caveats(run);
+    List<String> summary(Verdict verdict, RunMetrics metrics) {
+        return RunDescription.caveats(run, verdict);
     }
 
     @Override
@@ -57,7 +57,7 @@ final class StepPresentation extends Presentation {
     }
 
     @Override
-    Optional<String> markdown(RunVerdict verdict, Path directory) {
-        return Optional.of(MarkdownSummary.of(run, verdict, directory));
+    Optional<String> markdown(Result result, Path directory) {
+        return Optional.of(MarkdownSummary.of(run, result, directory));
     }
 }

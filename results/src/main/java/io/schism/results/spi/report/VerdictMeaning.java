@@ -6,8 +6,8 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.results.spi.ApplicationEvents;
-import io.schism.results.spi.verdict.Assessment;
-import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.util.List;
 import java.util.OptionalLong;
@@ -16,9 +16,9 @@ import java.util.OptionalLong;
 final class VerdictMeaning {
     private VerdictMeaning() {}
 
-    static String of(RunVerdict run, TimeFormat times) {
-        CheckResult result = run.result();
-        if (run.decisions().stream().anyMatch(decision -> decision.status() != Status.NEW)) {
+    static String of(Result run, TimeFormat times) {
+        List<Failure> failures = run.observed().failures();
+        if (run.decided().stream().anyMatch(finding -> finding.status() != Status.NEW)) {
             return switch (run.verdict()) {
                 case VALID ->
                     "The system had failures, but each is in the baseline or also occurs on the reference build.";
@@ -26,19 +26,20 @@ final class VerdictMeaning {
                 case INVALID -> "The system had a new failure.";
             };
         }
-        if (ApplicationEvents.onlyTestFailed(result)) {
+        if (ApplicationEvents.onlyTestFailed(failures)) {
             return "The test's own code failed. No checker found a violation in the cluster, and none checks the"
                     + " application's requests.";
         }
-        if (ApplicationEvents.onlyApplicationFailed(result)) {
+        if (ApplicationEvents.onlyApplicationFailed(failures)) {
             return "The application broke a rule. No checker found a violation in the cluster.";
         }
-        return switch (result.verdict()) {
+        return switch (run.withoutBaseline()) {
             case VALID -> "No checker found a violation.";
             case UNKNOWN -> "The checkers could not determine whether the system behaved correctly.";
             case INVALID ->
-                Assessment.of(result).safety().verdict() == Verdict.INVALID
-                        ? "The system violated a guarantee" + extent(CheckerSection.checkers(result), times) + "."
+                run.checks().verdict() == Verdict.INVALID
+                        ? "The system violated a guarantee"
+                                + extent(run.observed().checkers(), times) + "."
                         : "The run exceeded a limit. No checker found a violation.";
         };
     }

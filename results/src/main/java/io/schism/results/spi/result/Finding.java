@@ -1,10 +1,9 @@
 package io.schism.results.spi.result;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.results.spi.spec.Needs;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
@@ -108,7 +107,7 @@ public record Finding(
                 id,
                 target,
                 status,
-                Harm.of(lead.anomaly()),
+                lead.harm(),
                 failures,
                 Optional.empty(),
                 anomalies,
@@ -122,11 +121,6 @@ public record Finding(
 
     private static Diagnosis undiagnosed(Failure lead) {
         return Diagnosis.of(lead.anomaly(), Optional.empty(), "", new Needs(List.of(), Map.of(), false));
-    }
-
-    /** Returns the finding of the failures of one run that share an id. */
-    public static Finding of(Decision decision, TestTarget target, Harm harm) {
-        return new Finding(decision.id(), target, decision.status(), harm, decision.failures(), Optional.empty());
     }
 
     /**
@@ -158,11 +152,6 @@ public record Finding(
                 caveat,
                 example.comparison().describe(),
                 false);
-    }
-
-    /** Returns the harm of a failure, by its evidence in the result of its run if that lists any. */
-    public static Harm harmOf(Failure failure, CheckResult run) {
-        return failure.evidenceIn(run).map(Harm::of).orElseGet(() -> Harm.of(failure.anomaly()));
     }
 
     /**
@@ -261,6 +250,30 @@ public record Finding(
     /** Returns the path of its reproducer, or an empty string. */
     public String reproducerName() {
         return reproducer.map(Path::toString).orElse("");
+    }
+
+    /** Returns a copy with another reason for its status. */
+    public Finding withReason(String other) {
+        return new Finding(
+                id,
+                target,
+                status,
+                harm,
+                failures,
+                reproducer,
+                anomalies,
+                episodes,
+                diagnosis,
+                steps,
+                caveat,
+                other,
+                hasConsequences);
+    }
+
+    /** Returns its status, its id and what they rest on, as one line of a summary. */
+    public String describe() {
+        return (passes() ? status.id() : status.name()) + "  " + id + "  " + lead().name() + ", "
+                + Formats.count(failure().count(), "violation") + " (" + reason + ")";
     }
 
     /** Returns a copy with a reproducer. */

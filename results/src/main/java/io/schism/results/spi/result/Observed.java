@@ -60,6 +60,16 @@ public record Observed(
         return new Observed(checks, others, limits, declared, avoided, failedFast);
     }
 
+    /** Returns a copy with the measurements of limits. */
+    public Observed withLimits(MeasuredLimits measured) {
+        return new Observed(checks, problems, Optional.of(measured), declared, avoided, failedFast);
+    }
+
+    /** Returns a copy with other guarantees that the workload has left out. */
+    public Observed withAvoided(List<Guarantee> guarantees) {
+        return new Observed(checks, problems, limits, declared, guarantees, failedFast);
+    }
+
     /** Returns a copy with a declared scope. */
     public Observed withScope(Scope scope) {
         return new Observed(checks, problems, limits, Optional.of(scope), avoided, failedFast);
@@ -116,6 +126,17 @@ public record Observed(
                 .toList();
     }
 
+    /** Returns whether a guarantee was violated or a limit exceeded. */
+    public boolean failed() {
+        return checks.verdict() == Verdict.INVALID || !exceededLimits().isEmpty();
+    }
+
+    /** Returns the guarantees of the checkers, and those that were avoided. */
+    public List<Guarantee> guarantees() {
+        return Guarantee.merge(
+                Stream.concat(checks.allGuarantees().stream(), avoided.stream()).toList());
+    }
+
     /** Returns a failure for each exceeded limit. */
     public List<Failure> exceededLimits() {
         return limits.map(MeasuredLimits::failures).orElse(List.of());
@@ -132,9 +153,7 @@ public record Observed(
                     .ifPresent(report -> items.add(ScopeItem.raftRules(report)));
         }
 
-        Guarantee.merge(Stream.concat(checks.allGuarantees().stream(), avoided.stream())
-                        .toList())
-                .forEach(guarantee -> items.add(ScopeItem.of(guarantee)));
+        guarantees().forEach(guarantee -> items.add(ScopeItem.of(guarantee)));
         CoverageSummary.counts(checks).forEach((condition, count) -> {
             if (count != null) {
                 items.add(ScopeItem.checked(Kind.CONDITION, condition.id(), count));

@@ -2,7 +2,6 @@ package io.schism.results.spi.result;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.check.Harm;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -33,11 +32,6 @@ public record Opening(
                 result.reason(),
                 result.findings().stream().findFirst().map(found -> found.lead().message()),
                 ScopeText.gaps(result.scope()));
-    }
-
-    /** Returns the opening of one run. */
-    public static Opening of(RunVerdict run) {
-        return of(Result.of(run));
     }
 
     /** Returns the verdict whose color stands above findings with these harms. */

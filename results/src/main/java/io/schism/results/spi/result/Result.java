@@ -3,13 +3,10 @@ package io.schism.results.spi.result;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.verdict.Assessment;
-import io.schism.results.spi.verdict.RunVerdict;
-import io.schism.results.spi.verdict.Status;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * How a run, a search, a campaign or a tuning ended. Only the {@code Judge} and the readers of stored files make one.
+ * How a run, a search, a campaign or a tuning ended. Only the {@code Judge} makes one.
  * Every output starts with its {@link Opening}. Immutable.
  *
  * @param accepted whether it is valid although there are findings
@@ -31,35 +28,14 @@ public record Result(
         findings = findings.stream().sorted(Finding.WORST_FIRST).toList();
     }
 
-    /** Returns the result of one run. */
-    public static Result of(RunVerdict run) {
-        TestTarget target = new TestTarget("", "", "", false);
-        List<Finding> findings = run.decisions().isEmpty()
-                ? run.failures().stream()
-                        .map(failure -> new Finding(
-                                "",
-                                target,
-                                Status.NEW,
-                                Finding.harmOf(failure, run.result()),
-                                List.of(failure),
-                                Optional.empty()))
-                        .toList()
-                : run.decisions().stream()
-                        .map(decision -> Finding.of(decision, target, Finding.harmOf(decision.failure(), run.result())))
-                        .toList();
-        return new Result(
-                run.verdict(),
-                run.verdict() == Verdict.VALID && !findings.isEmpty(),
-                run.reason(),
-                run.assessment(),
-                findings,
-                Observed.of(Observed.NO_CHECKS).withScope(RunScope.of(run.result())),
-                Attribution.of(run.failures()));
-    }
-
     /** Returns the combined result of the checkers, which ignores the baseline and the reference. */
     public CheckResult checks() {
         return observed.checks();
+    }
+
+    /** Returns the verdict of a run if its accepted and old failures count. */
+    public Verdict withoutBaseline() {
+        return observed.failed() ? Verdict.INVALID : verdict;
     }
 
     /** Returns what was checked, and what was left out. */

@@ -14,4 +14,9 @@ public record TestTarget(String name, String system, String software, boolean in
     public static TestTarget of(String name, RunInfo run) {
         return new TestTarget(name, run.system(), run.software(), run.inLockStep());
     }
+
+    /** Returns the target of a history, of which only the name of its file is known. */
+    public static TestTarget ofHistory(String file) {
+        return new TestTarget(file, "", file, false);
+    }
 }

@@ -14,9 +14,12 @@ import io.schism.nemesis.spi.plan.Plan;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.StoredInfo;
+import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.logs.NodeEvents;
 import io.schism.results.spi.logtext.LogFormat;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.Activity;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.Resources;
@@ -27,9 +30,9 @@ import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.verdict.Announcement;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -37,6 +40,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -254,8 +258,8 @@ public final class RunDirectory {
      *
      * @param notes remarks that do not affect the verdict, one sentence each
      */
-    public void writeVerdict(RunVerdict verdict, List<String> notes) {
-        RunFile.VERDICT.write(path, VerdictFile.of(verdict, notes));
+    public void writeVerdict(Result result, List<String> notes) {
+        RunFile.VERDICT.write(path, VerdictFormats.stored(result, notes));
         try {
             Optional<OwnedRun> run = OwnedRun.of(path);
             if (run.isPresent()) {
@@ -275,32 +279,52 @@ public final class RunDirectory {
 
     /** Returns the known bug that the run shows or resembles; empty if there is none or the run has no verdict. */
     public Optional<BugLabel> readBugLabel() {
-        return RunFile.VERDICT.read(path).map(VerdictFile::knownBug);
+        return readVerdict(StoredVerdict::knownBug).map(VerdictFormats::read);
     }
 
     /** Returns the likely cause of the first violation; empty if it is unknown. */
     public String readCause() {
-        return RunFile.VERDICT.read(path).map(VerdictFile::cause).orElse("");
+        return readVerdict(StoredVerdict::cause).orElse("");
     }
 
     /** Returns whether {@code --fail-fast} ended the run. */
     public boolean failedFast() {
-        return RunFile.VERDICT.read(path).filter(VerdictFile::failedFast).isPresent();
+        return readVerdict(StoredVerdict::failedFast).orElse(false);
     }
 
     /** Returns the violations and exceeded limits by kind; at least one if the run is invalid, and otherwise none. */
     public List<Failure> readFailures() {
-        return RunFile.VERDICT.read(path).map(VerdictFile::allFailures).orElse(List.of());
+        return readVerdict(stored ->
+                        stored.failures().stream().map(VerdictFormats::read).toList())
+                .orElse(List.of());
+    }
+
+    /** Returns failures of this run that were read from a file, each with its evidence if {@code verdict.json} lists it. */
+    public List<Failure> withEvidence(List<Failure> failures) {
+        CheckResult checks = readChecks().orElse(Observed.NO_CHECKS);
+        return failures.stream()
+                .map(failure -> VerdictFormats.withEvidence(failure, checks))
+                .toList();
+    }
+
+    /** Writes or replaces {@code interim.json}. */
+    public void writeAnnouncements(List<Announcement> violations) {
+        RunFile.INTERIM.write(path, violations);
+    }
+
+    /** Returns the violations that were reported during a run that has no verdict. */
+    public List<Announcement> readAnnouncements() {
+        return RunFile.INTERIM.read(path).orElse(List.of());
     }
 
     /** Writes or replaces {@code cards.json}. The first card is that of the failure that most needs investigating. */
     public void writeCards(List<Failure.Card> cards) {
-        RunFile.CARDS.write(path, new RunFile.Cards(cards));
+        RunFile.CARDS.write(path, cards);
     }
 
     /** Returns one card for each id among the run's failures; none if they have not been written. */
     public List<Failure.Card> readCards() {
-        return RunFile.CARDS.read(path).map(RunFile.Cards::cards).orElse(List.of());
+        return RunFile.CARDS.read(path).orElse(List.of());
     }
 
     /** Writes the steps of a lock-step episode, each as a line of a schedule. */
@@ -338,14 +362,30 @@ public final class RunDirectory {
         return RunFile.INFO.read(path).map(stored -> stored.toInfo(readTest(), testFile()));
     }
 
-    /** Returns the checkers' result; empty if {@code verdict.json} is missing, as in a crashed or unfinished run. */
-    public Optional<CheckResult> readVerdict() {
-        return RunFile.VERDICT.read(path).map(VerdictFile::result);
+    /** Returns what the run observed; empty if {@code verdict.json} is missing, as in a crashed or unfinished run. */
+    public Optional<Observed> readObserved() {
+        return readVerdict(VerdictFormats::read);
+    }
+
+    /** Returns the combined result of the checkers among {@linkplain #readObserved what the run observed}. */
+    public Optional<CheckResult> readChecks() {
+        return readObserved().map(Observed::checks);
+    }
+
+    /** Returns the stored {@linkplain Result#status status}. */
+    public Optional<String> readStatus() {
+        return readVerdict(StoredVerdict::status);
+    }
+
+    private <T> Optional<T> readVerdict(Function<StoredVerdict, @Nullable T> part) {
+        return StoredJson.readFile(
+                        verdictFile(), StoredVerdict.FORMAT.reading(stored -> Optional.ofNullable(part.apply(stored))))
+                .flatMap(found -> found);
     }
 
     /** Returns the notes stored with the verdict; empty if there is no verdict. */
     public List<String> readNotes() {
-        return RunFile.VERDICT.read(path).map(VerdictFile::notes).orElse(List.of());
+        return readVerdict(StoredVerdict::notes).orElse(List.of());
     }
 
     /**

@@ -7,6 +7,7 @@ import io.schism.results.spi.format.StoredCards;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.StoredInterim;
 import io.schism.results.spi.format.StoredVerdict;
+import io.schism.results.spi.verdict.Announcement;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,8 +28,22 @@ public final class RunFile<T> {
     public static final RunFile<ChangeReport> CHANGE = new RunFile<>(ChangeReport.FILE, ComparisonFormats.CHANGE);
 
     static final RunFile<InfoFile> INFO = new RunFile<>("run.json", InfoFile.FORMAT);
-    static final RunFile<VerdictFile> VERDICT = new RunFile<>("verdict.json", StoredVerdict.FORMAT, VerdictFile.class);
-    static final RunFile<Cards> CARDS = new RunFile<>("cards.json", StoredCards.FORMAT, Cards.class);
+    static final RunFile<StoredVerdict> VERDICT = new RunFile<>("verdict.json", StoredVerdict.FORMAT);
+    static final RunFile<List<Failure.Card>> CARDS = new RunFile<>(
+            "cards.json",
+            StoredCards.FORMAT.as(
+                    stored -> stored.cards().stream().map(VerdictFormats::read).toList(),
+                    cards -> new StoredCards(
+                            cards.stream().map(VerdictFormats::stored).toList())));
+    static final RunFile<List<Announcement>> INTERIM = new RunFile<>(
+            RunDirectory.INTERIM,
+            StoredInterim.FORMAT.as(
+                    stored -> stored.violations().stream()
+                            .map(it -> new Announcement(it.checker(), it.time(), it.index()))
+                            .toList(),
+                    all -> new StoredInterim(all.stream()
+                            .map(it -> new StoredInterim.Reported(it.checker(), it.time(), it.index()))
+                            .toList())));
 
     /** Scripts may rely on these keys coming first in a file that has them. */
     private static final List<String> LEADING_KEYS = List.of("verdict", "reason", "status");
@@ -36,20 +51,9 @@ public final class RunFile<T> {
     private final String name;
     private final StoredFormat<T> format;
 
-    record Cards(List<Failure.Card> cards) {}
-
-    private RunFile(String name, StoredFormat<?> format, Class<T> type) {
-        this(name, StoredJson.withSameKeys(format, type));
-    }
-
     private RunFile(String name, StoredFormat<T> format) {
         this.name = name;
         this.format = format;
-    }
-
-    /** Returns {@code interim.json} as a record with the list {@code violations}. */
-    public static <T> RunFile<T> interim(Class<T> type) {
-        return new RunFile<>(RunDirectory.INTERIM, StoredInterim.FORMAT, type);
     }
 
     /** Returns the path of this file in a run directory. */

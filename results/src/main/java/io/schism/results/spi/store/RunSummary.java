@@ -57,7 +57,7 @@ public record RunSummary(
                     String name = parser.currentName();
                     String value = parser.nextStringValue();
                     if (value != null && name.equals("verdict")) {
-                        verdict = VerdictFile.verdict(value);
+                        verdict = StoredJson.verdict(value);
                     }
                     if (value != null && name.equals("reason")) {
                         reason = value;

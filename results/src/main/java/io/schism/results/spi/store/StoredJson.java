@@ -12,14 +12,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.tools.jackson.core.JacksonException;
 import shaded.schism.tools.jackson.core.JsonParser;
 import shaded.schism.tools.jackson.core.exc.StreamReadException;
+import shaded.schism.tools.jackson.core.type.TypeReference;
 import shaded.schism.tools.jackson.databind.DeserializationContext;
 import shaded.schism.tools.jackson.databind.DeserializationFeature;
+import shaded.schism.tools.jackson.databind.JsonNode;
 import shaded.schism.tools.jackson.databind.ObjectMapper;
 import shaded.schism.tools.jackson.databind.ValueDeserializer;
 import shaded.schism.tools.jackson.databind.annotation.JsonDeserialize;
@@ -52,23 +55,32 @@ public final class StoredJson {
         return Json.write(MAPPER.writer(), value);
     }
 
+    /** Returns any JSON value as a tree. */
+    static JsonNode node(@Nullable Object value) {
+        return value == null ? EXACT.nullNode() : EXACT.valueToTree(value);
+    }
+
+    /** The inverse of {@link #node}. */
+    static @Nullable Object value(@Nullable JsonNode node) {
+        return node == null ? null : MAPPER.convertValue(node, Object.class);
+    }
+
+    /** Returns the members of an object; none if it is missing. */
+    static Map<String, Object> members(@Nullable JsonNode object) {
+        return object == null || object.isNull() ? Map.of() : MAPPER.convertValue(object, new TypeReference<>() {});
+    }
+
     /** Returns the JSON of a value as a tree. */
     public static ObjectNode tree(Object value) {
         return EXACT.valueToTree(value);
     }
 
-    /**
-     * Returns a stored format for a type whose JSON has the keys of the stored record. Writing fails if it has others;
-     * such a type needs {@linkplain StoredFormat#as a conversion of its own}.
-     */
-    public static <S, T> StoredFormat<T> withSameKeys(StoredFormat<S> format, Class<T> type) {
-        return format.as(
-                stored -> MAPPER.convertValue(format.members(stored), type), value -> format.bind(tree(value)));
-    }
-
     /** Parses a verdict id. An unrecognized id yields {@link Verdict#UNKNOWN}, never {@link Verdict#VALID}. */
     public static Verdict verdict(String id) {
-        return VerdictFile.verdict(id);
+        return Stream.of(Verdict.values())
+                .filter(verdict -> verdict.id().equals(id))
+                .findFirst()
+                .orElse(Verdict.UNKNOWN);
     }
 
     interface OperationMembers {
@@ -80,7 +92,7 @@ public final class StoredJson {
     private static final class VerdictId extends ValueDeserializer<Verdict> {
         @Override
         public Verdict deserialize(JsonParser parser, DeserializationContext context) {
-            return VerdictFile.verdict(parser.getString());
+            return verdict(parser.getString());
         }
     }
 

@@ -2,7 +2,6 @@ package io.schism.results.spi.verdict;
 
 import java.util.Locale;
 import java.util.Objects;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * Links an invalid run to a known bug. Stored as {@code knownBug} in {@code verdict.json}. Immutable.
@@ -16,12 +15,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
  * @param documented whether this is documented behavior rather than a bug
  */
 public record BugLabel(
-        String id,
-        boolean confirmed,
-        String reason,
-        String workaround,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String standalone,
-        boolean documented) {
+        String id, boolean confirmed, String reason, String workaround, String standalone, boolean documented) {
     public BugLabel {
         Objects.requireNonNull(id, "id");
     }

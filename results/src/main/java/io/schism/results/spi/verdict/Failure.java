@@ -6,21 +6,19 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.results.spi.run.Cause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
  * The violations of one kind in a run, or one exceeded limit. Stored under {@code failures} in {@code verdict.json}.
@@ -36,30 +34,41 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
  * @param timeNanos when the first violation was observed, since the start of the run; null if that is unknown
  * @param unexamined whether these violations were {@linkplain #notExamined not examined}
  * @param comparison the evidence on whether the reference build has these violations too
+ * @param evidence the first violation; null if the checker does not list it, or if the failure was read from a file
  */
 public record Failure(
         String checker,
         Anomaly anomaly,
-        @JsonInclude(JsonInclude.Include.NON_NULL) Cause.@Nullable Rule cause,
+        Cause.@Nullable Rule cause,
         String bug,
         long count,
         String message,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> nodes,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeNanos,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unexamined,
-        ReferenceEvidence comparison) {
+        List<String> nodes,
+        @Nullable Long timeNanos,
+        boolean unexamined,
+        ReferenceEvidence comparison,
+        @Nullable Evidence evidence) {
     /** Starts the anomaly of a response that differs from the reference's. Its id is the same on every target. */
     public static final String RESPONSE_DIFFERS = "response-differs";
 
     public Failure {
-        anomaly = Objects.requireNonNullElse(anomaly, Anomaly.UNSPECIFIED);
         nodes = List.copyOf(nodes);
-        comparison = Objects.requireNonNullElse(comparison, new ReferenceEvidence.NoReference());
     }
 
     /** Creates a failure whose cause, nodes and time are unknown. */
     public Failure(String checker, Anomaly anomaly, String bug, long count, String message) {
-        this(checker, anomaly, null, bug, count, message, List.of(), null, false, new ReferenceEvidence.NoReference());
+        this(
+                checker,
+                anomaly,
+                null,
+                bug,
+                count,
+                message,
+                List.of(),
+                null,
+                false,
+                new ReferenceEvidence.NoReference(),
+                null);
     }
 
     /** Returns whether it is a response that differs from the reference's, which only both builds can show. */
@@ -67,17 +76,14 @@ public record Failure(
         return anomaly.id().startsWith(RESPONSE_DIFFERS);
     }
 
-    /** The details of {@value Assessment#LIMITS}: a message for each exceeded limit. */
-    public record ExceededLimits(Map<String, String> exceeded) {}
-
     /** Returns the failures in the combined result of a run, without attributing any to a known bug. */
     public static List<Failure> in(CheckResult run) {
         return invalidParts(run).stream().flatMap(part -> of(part).stream()).toList();
     }
 
-    /** Returns the results of a run's checkers, and of its limits, that are invalid. */
+    /** Returns the results of a run's checkers that are invalid. */
     public static List<CheckResult> invalidParts(CheckResult run) {
-        return Assessment.parts(run).stream()
+        return (run.parts().isEmpty() ? Stream.of(run) : run.parts().stream())
                 .filter(part -> part.verdict() == Verdict.INVALID)
                 .toList();
     }
@@ -107,7 +113,17 @@ public record Failure(
     public static List<Failure> of(String checker, CheckResult part) {
         Long first = part.firstViolationTime().stream().boxed().findFirst().orElse(null);
         BiFunction<Anomaly, String, Failure> single = (anomaly, message) -> new Failure(
-                checker, anomaly, null, "", 1, message, List.of(), first, false, new ReferenceEvidence.NoReference());
+                checker,
+                anomaly,
+                null,
+                "",
+                1,
+                message,
+                List.of(),
+                first,
+                false,
+                new ReferenceEvidence.NoReference(),
+                null);
         Map<String, Failure> failures = new LinkedHashMap<>();
         part.allEvidence()
                 .forEach(found -> failures.merge(
@@ -117,10 +133,7 @@ public record Failure(
                 .orElse(Map.of());
         counts.forEach((id, total) -> failures.put(
                 id, failures.getOrDefault(id, single.apply(Anomaly.of(id), id)).withCount(total)));
-        part.details(ExceededLimits.class)
-                .filter(limits -> checker.equals(Assessment.LIMITS))
-                .ifPresent(limits -> limits.exceeded.forEach(
-                        (limit, message) -> failures.put(limit, single.apply(Anomaly.of(limit), message))));
+
         return failures.isEmpty()
                 ? List.of(single.apply(Anomaly.UNSPECIFIED, part.reason()))
                 : new ArrayList<>(failures.values());
@@ -166,22 +179,17 @@ public record Failure(
         return anomaly.systemFailure();
     }
 
-    @JsonProperty(value = "systemFailure", access = JsonProperty.Access.READ_ONLY)
-    @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    String systemFailureId() {
-        return systemFailure().map(SystemFailure::id).orElse("");
-    }
-
-    /** Returns the evidence of the first of these violations in the result of their run; empty if it is not listed. */
-    public Optional<Evidence> evidenceIn(CheckResult run) {
+    /** Returns the violations of this checker and anomaly that the result of a run lists. */
+    public Stream<Evidence> candidatesIn(CheckResult run) {
         return invalidParts(run).stream()
                 .filter(part -> part.checker().equals(checker))
                 .flatMap(CheckResult::allEvidence)
-                .filter(found -> found.anomaly().equals(anomaly))
-                .filter(found -> found.message().equals(message) || found.time().equals(time()))
-                .min(Comparator.comparing((Evidence found) -> !found.message().equals(message))
-                        .thenComparing(found -> !found.time().equals(time()))
-                        .thenComparing(found -> !found.nodes().equals(nodes)));
+                .filter(found -> found.anomaly().equals(anomaly));
+    }
+
+    /** Returns the harm of its evidence, or else of its anomaly. */
+    public Harm harm() {
+        return evidence == null ? Harm.of(anomaly) : Harm.of(evidence);
     }
 
     /** Returns {@link #timeNanos}; empty if that is unknown. */
@@ -202,39 +210,60 @@ public record Failure(
      */
     public Failure notExamined(long violations) {
         String summary = anomaly + " (counted, but not examined)";
-        return new Failure(checker, anomaly, cause, "", violations, summary, List.of(), timeNanos, true, comparison);
+        return new Failure(
+                checker, anomaly, cause, "", violations, summary, List.of(), timeNanos, true, comparison, evidence);
     }
 
-    /** Returns a copy with the message and the nodes of a violation, and with its time if it has one. */
+    /** Returns a copy that holds a violation, with its message and nodes, and with its time if it has one. */
     public Failure shownBy(Evidence first) {
         Long time = first.time().stream().boxed().findFirst().orElse(timeNanos);
         return new Failure(
-                checker, anomaly, cause, bug, count, first.message(), first.nodes(), time, unexamined, comparison);
+                checker,
+                anomaly,
+                cause,
+                bug,
+                count,
+                first.message(),
+                first.nodes(),
+                time,
+                unexamined,
+                comparison,
+                first);
+    }
+
+    /** Returns a copy with other evidence, and the same description. */
+    public Failure withEvidence(@Nullable Evidence first) {
+        return new Failure(
+                checker, anomaly, cause, bug, count, message, nodes, timeNanos, unexamined, comparison, first);
     }
 
     /** Returns a copy with another description. */
     public Failure withMessage(String text) {
-        return new Failure(checker, anomaly, cause, bug, count, text, nodes, timeNanos, unexamined, comparison);
+        return new Failure(
+                checker, anomaly, cause, bug, count, text, nodes, timeNanos, unexamined, comparison, evidence);
     }
 
     /** Returns a copy with a cause. */
     public Failure withCause(Cause.Rule rule) {
-        return new Failure(checker, anomaly, rule, bug, count, message, nodes, timeNanos, unexamined, comparison);
+        return new Failure(
+                checker, anomaly, rule, bug, count, message, nodes, timeNanos, unexamined, comparison, evidence);
     }
 
     /** Returns a copy with another number of violations. */
     public Failure withCount(long violations) {
-        return new Failure(checker, anomaly, cause, bug, violations, message, nodes, timeNanos, unexamined, comparison);
+        return new Failure(
+                checker, anomaly, cause, bug, violations, message, nodes, timeNanos, unexamined, comparison, evidence);
     }
 
     /** Returns a copy that is attributed to a known bug. */
     public Failure causedBy(String knownBug) {
-        return new Failure(checker, anomaly, cause, knownBug, count, message, nodes, timeNanos, unexamined, comparison);
+        return new Failure(
+                checker, anomaly, cause, knownBug, count, message, nodes, timeNanos, unexamined, comparison, evidence);
     }
 
     /** Returns a copy with other evidence about the reference build. */
-    public Failure withComparison(ReferenceEvidence evidence) {
-        return new Failure(checker, anomaly, cause, bug, count, message, nodes, timeNanos, unexamined, evidence);
+    public Failure withComparison(ReferenceEvidence other) {
+        return new Failure(checker, anomaly, cause, bug, count, message, nodes, timeNanos, unexamined, other, evidence);
     }
 
     /** Returns a copy that also counts the violations of another failure of the same kind. */

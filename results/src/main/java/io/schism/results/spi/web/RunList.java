@@ -5,13 +5,14 @@ import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.OpeningText;
 import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Opening;
-import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.ScopeText;
 import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunIndex.Entry;
 import io.schism.results.spi.store.RunLock;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.RunSummary;
-import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Failure;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -108,8 +108,7 @@ final class RunList {
     private static Line line(Entry entry) {
         RunSummary run = entry.summary();
         RunInfo info = run.info();
-        Optional<Result> result = result(run);
-        Verdict color = result.map(Opening::of).map(Opening::color).orElse(Verdict.UNKNOWN);
+        Ending ending = ending(run);
         return new Line(
                 run.id(),
                 CLOCK.format(entry.started()),
@@ -117,11 +116,10 @@ final class RunList {
                 info == null ? "?" : info.software() + ", " + info.environment(),
                 info == null ? "" : info.describeSettings(),
                 info == null ? "?" : String.valueOf(info.seed()),
-                color.id(),
-                result.map(ended -> OpeningText.glyph(Opening.of(ended)) + " " + ended.status())
-                        .orElse("… none"),
-                result.map(Result::qualifier).orElse(""),
-                result.map(Result::reason).orElseGet(() -> whyNoVerdict(run)),
+                ending.color().id(),
+                ending.chip(),
+                ending.qualifier(),
+                ending.reason(),
                 Files.isRegularFile(run.directory().reportFile()));
     }
 
@@ -133,36 +131,37 @@ final class RunList {
         };
     }
 
-    /** Returns the stored result; empty if the run has none yet. */
-    private static Optional<Result> result(RunSummary run) {
+    /** Returns how a run ended, as it is stored. */
+    private static Ending ending(RunSummary run) {
         Verdict verdict = run.verdict();
         if (verdict == null) {
-            return Optional.empty();
+            return new Ending(Verdict.UNKNOWN, "… none", "", whyNoVerdict(run));
         }
-        Result bare = stated(verdict, run.reason(), Result.of(RunVerdict.of(Observed.NO_CHECKS)));
         if (verdict == Verdict.INVALID) {
-            return Optional.of(bare); // its evidence is large, and would not change its line
+            return Ending.bare(verdict, run.reason()); // its evidence is large, and would not change its line
         }
         try {
-            return run.directory()
-                    .readVerdict()
-                    .map(checked -> Result.of(RunVerdict.of(checked)))
-                    .map(checked -> stated(verdict, run.reason(), checked));
+            RunDirectory directory = run.directory();
+            Observed observed = directory.readObserved().orElse(null);
+            if (observed == null) {
+                return new Ending(Verdict.UNKNOWN, "… none", "", whyNoVerdict(run));
+            }
+            Verdict color = Opening.color(verdict, observed.failures().stream().map(Failure::harm));
+            String status = verdict == Verdict.VALID ? directory.readStatus().orElse("") : verdict.id();
+            return new Ending(
+                    color,
+                    OpeningText.glyph(verdict, color) + " " + status,
+                    ScopeText.without(observed.scope()),
+                    run.reason());
         } catch (RunStoreException damaged) {
-            String reason = verdict == Verdict.VALID ? "verdict.json is damaged" : run.reason();
-            return Optional.of(stated(Verdict.UNKNOWN, reason, bare));
+            return Ending.bare(Verdict.UNKNOWN, verdict == Verdict.VALID ? "verdict.json is damaged" : run.reason());
         }
     }
 
-    private static Result stated(Verdict verdict, String reason, Result of) {
-        return new Result(
-                verdict,
-                verdict == Verdict.VALID && !of.findings().isEmpty(),
-                reason,
-                of.assessment(),
-                of.findings(),
-                of.observed(),
-                of.attribution());
+    private record Ending(Verdict color, String chip, String qualifier, String reason) {
+        static Ending bare(Verdict verdict, String reason) {
+            return new Ending(verdict, OpeningText.glyph(verdict, verdict) + " " + verdict.id(), "", reason);
+        }
     }
 
     private static String page(RequestTarget query, int page) {

@@ -6,23 +6,23 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.verdict.Trials;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class ChangeSummaryTest {
             3,
             "",
             new Diagnosis("", "", "", Anomaly.LOST_WRITE, new Needs(List.of(), Map.of(), false)));
-    private static final RunVerdict VALID = RunVerdict.of(CheckResult.valid("search", "no violation"));
+    private static final Result VALID = Results.of(CheckResult.valid("search", "no violation"));
     private static final RunInfo INFO = new RunInfo(
             "explore",
             "etcd",
@@ -77,7 +77,7 @@ class ChangeSummaryTest {
     void claimsNothingThatWasNotChecked() throws IOException {
         ChangeReport report =
                 new ChangeReport(ChangeCoverage.notMeasured("no counters"), 0, 0, 0, List.of(), List.of(), 2, null);
-        RunVerdict stopped = RunVerdict.of(CheckResult.unknown("search", "stopped"));
+        Result stopped = Results.of(CheckResult.unknown("search", "stopped"));
 
         assertThat(ChangeSummary.read(INFO, stopped, store(report).path())
                         .orElseThrow()
@@ -105,8 +105,8 @@ class ChangeSummaryTest {
 
     @Test
     void callsARejectedFailureNewOnlyIfTheComparisonDoes() {
-        RunVerdict notExcused = rejecting(new ReferenceEvidence.NoReference());
-        RunVerdict moreFrequent = rejecting(new ReferenceEvidence.Sampled(new Trials(8, 8), new Trials(0, 8), true, 1));
+        Result notExcused = rejecting(new ReferenceEvidence.NoReference());
+        Result moreFrequent = rejecting(new ReferenceEvidence.Sampled(new Trials(8, 8), new Trials(0, 8), true, 1));
         ReferenceComparison old = comparison(List.of(LISTED), List.of());
 
         assertThat(ChangeAnswer.newFailures(VALID, old).text()).isEqualTo("no new failure in 9 episodes");
@@ -168,7 +168,7 @@ class ChangeSummaryTest {
     }
 
     private static String body(RunRecord run) {
-        String html = Report.html(run, "runs/x");
+        String html = Results.html(run, "runs/x");
         return html.substring(html.indexOf("<body>"), html.indexOf("</main>"));
     }
 
@@ -176,12 +176,10 @@ class ChangeSummaryTest {
         return new RunRecord(INFO, run.history(), List.of(), run.result(), List.of(), List.of());
     }
 
-    private static RunVerdict rejecting(ReferenceEvidence evidence) {
-        Failure failure = new Failure("store", LOST, null, "", 1, "lost", List.of(), null, false, evidence);
-        return RunVerdict.of(
-                SampleRuns.invalid(300).result(),
-                List.of(new Decision("id", Status.NEW, "", List.of(failure), false)),
-                false);
+    private static Result rejecting(ReferenceEvidence evidence) {
+        Failure failure = new Failure("store", LOST, null, "", 1, "lost", List.of(), null, false, evidence, null);
+        return Results.of(
+                SampleRuns.invalid(300).result(), List.of(Results.finding("id", Status.NEW, "", List.of(failure))));
     }
 
     private static ReferenceComparison comparison(List<Finding> old, List<Finding> undecided) {

@@ -21,12 +21,12 @@ import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.spi.stats.Statistics;
 import io.schism.results.RoleChange;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.Results;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.StoredJson;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 class ConsoleSummaryTest {
     @Test
     void beginsWithTheVerdictAndEndsWithTheCommand() {
-        String text = ConsoleSummary.of(SampleRuns.invalid(900), "runs/register/x y", false);
+        String text = Results.summary(SampleRuns.invalid(900), "runs/register/x y", false);
 
         assertThat(text)
                 .startsWith("INVALID  register on ratis, local, seed 42\n")
@@ -83,7 +83,7 @@ class ConsoleSummaryTest {
                         ""))
                 .toList();
 
-        String text = ConsoleSummary.of(
+        String text = Results.summary(
                 new RunRecord(run.info(), run.history(), faults, run.result(), List.of(), List.of()), "run", false);
 
         assertThat(text.lines().filter(line -> line.strip().matches("fault .* s  crash .*")))
@@ -103,7 +103,7 @@ class ConsoleSummaryTest {
         RunRecord run =
                 new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
 
-        assertThat(ConsoleSummary.of(run, "r", false).lines())
+        assertThat(Results.summary(run, "r", false).lines())
                 .contains("        element 3 was lost", "        also unknown, nemesis: kill n1 was not verified")
                 .noneMatch(line -> line.contains("also invalid"))
                 .noneMatch(line -> line.contains("9 operations"));
@@ -126,9 +126,9 @@ class ConsoleSummaryTest {
         assertThat(cardOfStates("a", "b").events()).isEmpty();
     }
 
-    private static RunVerdict decided(RunRecord run, Status status) {
+    private static Result decided(RunRecord run, Status status) {
         List<Failure> failures = Failure.chronological(Failure.in(run.result()));
-        return RunVerdict.of(run.result(), List.of(new Decision("3fa9c2d1", status, "", failures, false)), false);
+        return Results.of(run.result(), List.of(Results.finding("3fa9c2d1", status, "", failures)));
     }
 
     private static Failure.Card cardOfStates(String... hashes) {
@@ -176,7 +176,7 @@ class ConsoleSummaryTest {
 
     private static String summaryWithRacingWrites(long count) {
         CheckResult coverage = CheckResult.of("coverage", Verdict.VALID, "", Map.of("racing-write", count));
-        return ConsoleSummary.of(
+        return Results.summary(
                 SampleRuns.valid(50).with(CheckResult.compose("run", List.of(coverage)), List.of()), "r", false);
     }
 
@@ -186,7 +186,7 @@ class ConsoleSummaryTest {
             findings.add(Anomaly.of(anomaly), "a " + anomaly + " value", List.of(), Map.of());
         }
         CheckResult result = CheckResult.compose("run", List.of(findings.result(Map.of(), null, "")));
-        return ConsoleSummary.of(
+        return Results.summary(
                 new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of()),
                 "r",
                 false);
@@ -204,8 +204,8 @@ class ConsoleSummaryTest {
         RunRecord run =
                 new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
 
-        assertThat(ConsoleSummary.of(run, "r", false).lines()).contains("scope   Not tested: guarantee expiry (skew).");
-        assertThat(Report.html(run, "r"))
+        assertThat(Results.summary(run, "r", false).lines()).contains("scope   Not tested: guarantee expiry (skew).");
+        assertThat(Results.html(run, "r"))
                 .contains(
                         "<b>Not tested:</b> guarantee expiry (skew)",
                         "a &lt;clock&gt; jumped",
@@ -224,7 +224,7 @@ class ConsoleSummaryTest {
             RunRecord run = new RunRecord(
                     SampleRuns.info(), SampleRuns.valid(50).history(), List.of(), result, notes, List.of());
 
-            String text = ConsoleSummary.of(run, "r", false);
+            String text = Results.summary(run, "r", false);
 
             assertThat(text.lines()).hasSizeLessThanOrEqualTo(15).allMatch(line -> line.length() <= 80);
             assertThat(text)
@@ -265,7 +265,7 @@ class ConsoleSummaryTest {
     }
 
     private static String reportOf(CheckResult... parts) {
-        return Report.html(SampleRuns.empty().with(CheckResult.compose("run", List.of(parts)), List.of()), "r");
+        return Results.html(SampleRuns.empty().with(CheckResult.compose("run", List.of(parts)), List.of()), "r");
     }
 
     private static Finding finding(Optional<String> bug) {
@@ -287,18 +287,18 @@ class ConsoleSummaryTest {
         CheckResult result = CheckResult.compose(
                 "run",
                 List.of(CheckResult.of("set", Verdict.VALID, "fine", Map.of()), report.result(ProtocolMode.ADVISORY)));
-        return ConsoleSummary.of(
+        return Results.summary(
                 new RunRecord(info, History.of(List.of()), List.of(), result, List.of(), List.of()), "r", false);
     }
 
     @Test
     void usesColoursOnlyWhenEnabled() {
-        assertThat(ConsoleSummary.of(SampleRuns.empty(), "r", true)).startsWith("\u001b[1;33mUNKNOWN\u001b[0m");
+        assertThat(Results.summary(SampleRuns.empty(), "r", true)).startsWith("\u001b[1;33mUNKNOWN\u001b[0m");
     }
 
     @Test
     void showsUnverifiedFaultsAndNotes() {
-        String text = ConsoleSummary.of(SampleRuns.valid(900), "r", false).replaceAll("\\s+", " ");
+        String text = Results.summary(SampleRuns.valid(900), "r", false).replaceAll("\\s+", " ");
 
         assertThat(text)
                 .contains("Fault 4 (partition n3 | rest) was not verified, so it does not count")
@@ -317,7 +317,7 @@ class ConsoleSummaryTest {
                 List.of(),
                 List.of());
 
-        assertThat(ConsoleSummary.of(run, "r", false).replaceAll("\\s+", " "))
+        assertThat(Results.summary(run, "r", false).replaceAll("\\s+", " "))
                 .containsOnlyOnce("was not verified")
                 .contains("0 bytes held. The same goes for 2 more partition faults; see faults.jsonl.");
     }
@@ -340,12 +340,12 @@ class ConsoleSummaryTest {
         CheckResult result = new Statistics().check(history, Budget.ofDefaults());
         RunRecord run = new RunRecord(SampleRuns.info(), history, List.of(), result, List.of(), List.of());
 
-        assertThat(ConsoleSummary.of(run, "r", false))
+        assertThat(Results.summary(run, "r", false))
                 .contains(
                         "errors  9 unexpected\n        3 × database space exceeded on member 0 (2.000 s to 4.000 s)\n")
                 .contains("and 2 more in history.jsonl")
                 .doesNotContain("\u001b", "x".repeat(200), "connection reset");
-        assertThat(Report.html(run, "r"))
+        assertThat(Results.html(run, "r"))
                 .contains("<td>database space exceeded on member …</td>", "&lt;b&gt;")
                 .doesNotContain("<td>other</td>", "<b>\uFFFD", "x".repeat(200));
         assertThat(StoredJson.line(result.details()))
@@ -361,9 +361,9 @@ class ConsoleSummaryTest {
         RunRecord valid = SampleRuns.valid(10).with(CheckResult.compose("run", List.of(held)), List.of());
         RunRecord unknown = valid.with(CheckResult.compose("run", List.of(held, unread)), List.of());
 
-        assertThat(ConsoleSummary.of(valid, "r", false)).contains("Strongest guarantee that held: linearizable");
-        assertThat(ConsoleSummary.of(unknown, "r", false)).doesNotContain("Strongest guarantee");
-        assertThat(Report.html(unknown, "r")).doesNotContain("Strongest guarantee");
+        assertThat(Results.summary(valid, "r", false)).contains("Strongest guarantee that held: linearizable");
+        assertThat(Results.summary(unknown, "r", false)).doesNotContain("Strongest guarantee");
+        assertThat(Results.html(unknown, "r")).doesNotContain("Strongest guarantee");
     }
 
     @Test
@@ -380,6 +380,6 @@ class ConsoleSummaryTest {
         RunRecord run = new RunRecord(
                 SampleRuns.info(), history, List.of(), CheckResult.valid("set", "fine"), notes, List.of());
 
-        assertThat(ConsoleSummary.of(run, "r", false)).contains("errors  1 unexpected\n", "channel closed");
+        assertThat(Results.summary(run, "r", false)).contains("errors  1 unexpected\n", "channel closed");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.run.RunRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,17 +41,17 @@ class GalleryTest {
         CheckResult result = run.result();
         assertThat(result).isNotNull();
         List<String> command = List.of("./schism", "check", "etcd log.jsonl", "--model", "cas-register");
-        String html = EvidencePage.html("etcd log.jsonl", run.history(), result, command);
+        String html = EvidencePage.html("etcd log.jsonl", run.history(), Results.of(result), command);
         assertThat(html.getBytes(StandardCharsets.UTF_8).length).as(name).isLessThan(MAX_PAGE_BYTES);
         Files.writeString(Files.createDirectories(GALLERY).resolve(name + ".html"), html);
     }
 
     private static void save(String name, RunRecord run) throws IOException {
         String directory = "runs/register/20261120T153012Z-42";
-        String html = Report.html(run, directory);
+        String html = Results.html(run, directory);
         assertThat(html.getBytes(StandardCharsets.UTF_8).length).as(name).isLessThan(MAX_PAGE_BYTES);
         Path gallery = Files.createDirectories(GALLERY);
         Files.writeString(gallery.resolve(name + ".html"), html);
-        Files.writeString(gallery.resolve(name + ".txt"), ConsoleSummary.of(run, directory, false));
+        Files.writeString(gallery.resolve(name + ".txt"), Results.summary(run, directory, false));
     }
 }

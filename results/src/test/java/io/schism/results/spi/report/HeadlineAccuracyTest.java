@@ -12,9 +12,9 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -38,9 +38,9 @@ class HeadlineAccuracyTest {
         RunRecord run = SampleRuns.invalid(calls);
         List<Operation> all = run.history().operations();
 
-        Matcher extent = EXTENT.matcher(VerdictMeaning.of(RunVerdict.of(run.result()), TimeFormat.SECONDS));
+        Matcher extent = EXTENT.matcher(VerdictMeaning.of(Results.of(run.result()), TimeFormat.SECONDS));
         assertThat(extent.matches())
-                .as(VerdictMeaning.of(RunVerdict.of(run.result()), TimeFormat.SECONDS))
+                .as(VerdictMeaning.of(Results.of(run.result()), TimeFormat.SECONDS))
                 .isTrue();
         List<Object> keys = all.stream()
                 .filter(Operation::ofClient)
@@ -68,7 +68,8 @@ class HeadlineAccuracyTest {
                                 !Formats.timestamp(operation.time()).equals(firstTime) && operation.index() < first))
                 .isFalse();
 
-        String summary = RunDescription.of(run, RunMetrics.of(run.history())).get(0);
+        String summary = RunDescription.of(run, run.result().verdict(), RunMetrics.of(run.history()))
+                .get(0);
         Matcher load = LOAD.matcher(summary);
         assertThat(load.matches()).as(summary).isTrue();
         long failed = count(all, Type.FAIL);

@@ -13,6 +13,7 @@ import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.metrics.TimeSeries;
 import io.schism.results.spi.run.RecordedCall.Ending;
@@ -36,7 +37,7 @@ class LongReportTest {
 
     @Test
     void staysUnderFiveMegabytes() {
-        String html = Report.html(run(), "runs/register/latest");
+        String html = Results.html(run(), "runs/register/latest");
 
         assertThat(html.length()).isLessThan(5_000_000);
         assertThat(html.contains("The table lists 251 of 10,000 faults")).isTrue();
@@ -59,7 +60,7 @@ class LongReportTest {
                 .toList();
         CheckResult result = CheckResult.invalid("large", "Wrong.", Map.of(), evidence);
 
-        String html = Report.html(
+        String html = Results.html(
                 new RunRecord(SampleRuns.info(), History.of(operations), List.of(), result, List.of(), List.of()),
                 "runs/register/latest");
 

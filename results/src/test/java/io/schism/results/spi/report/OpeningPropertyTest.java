@@ -5,25 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.base.spi.text.Texts;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.MeasuredLimits;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Opening;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeItem.Kind;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Assessment;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.web.LoopbackServer;
 import java.io.InputStream;
@@ -67,7 +67,7 @@ class OpeningPropertyTest {
         RunDirectory directory = RunStore.at(runs).create(SampleRuns.info());
         Set<String> seen = new HashSet<>();
         for (int seed = 0; seed < SEEDS; seed++) {
-            RunVerdict verdict = generate(new Random(seed * 7919L));
+            Result verdict = generate(new Random(seed * 7919L));
             Opening opening = Opening.of(verdict);
             seen.add(verdict.status());
 
@@ -96,7 +96,7 @@ class OpeningPropertyTest {
         RunDirectory directory = store.create(SampleRuns.info());
         try (LoopbackServer server = LoopbackServer.ofRuns(store, 0)) {
             for (int seed = 0; seed < SEEDS; seed++) {
-                RunVerdict verdict = generate(new Random(seed * 7919L));
+                Result verdict = generate(new Random(seed * 7919L));
                 Opening opening = Opening.of(verdict);
                 directory.writeVerdict(verdict, List.of());
 
@@ -122,20 +122,18 @@ class OpeningPropertyTest {
 
     @Test
     void theConsoleGivesTheResultOfAnUnmeasuredLimitOnce() {
-        CheckResult result = CheckResult.compose(
-                "run",
-                List.of(
-                        CheckResult.unknown("scope", "not checked: limit max-p99"),
-                        CheckResult.unknown(Assessment.LIMITS, "no latency was measured")));
+        Result result = Results.of(Observed.of(CheckResult.valid("set", "fine"))
+                .withScope(Scope.of(ScopeItem.checked(Kind.LIMIT, "max-p99", 0).requested()))
+                .withLimits(new MeasuredLimits("no latency was measured", Map.of(), true)));
 
-        assertThat(ConsoleSummary.of(record(result), "r", false)).containsOnlyOnce("no latency was measured");
+        assertThat(ConsoleSummary.of(record(result.checks()), result, "r", false))
+                .containsOnlyOnce("no latency was measured");
     }
 
     @Test
     void noPageIsGreenAboveAcceptedDataLoss() {
         CheckResult result = CheckResult.compose("run", List.of(violation("set", "lost-write", "3 was lost")));
-        RunVerdict verdict = RunVerdict.of(
-                result, List.of(new Decision("bug", Status.ACCEPTED, "", Failure.in(result), false)), false);
+        Result verdict = Results.of(result, List.of(Results.finding("bug", Status.ACCEPTED, "", Failure.in(result))));
         RunDirectory directory = RunStore.at(runs).create(SampleRuns.info());
 
         assertThat(banner(Report.html(record(result), verdict, directory, LogFormat.TEXT)))
@@ -144,21 +142,20 @@ class OpeningPropertyTest {
 
     @Test
     void aValidReportNamesItsGapsFirstAndListsTheWholeScope() {
-        CheckResult result = RunScope.add(
-                CheckResult.valid("set", "fine"),
-                Scope.of(
+        Observed run = Observed.of(CheckResult.valid("set", "fine"))
+                .withScope(Scope.of(
                         ScopeItem.leftOut(CheckKind.DISK_FAULTS, Omission.Cause.MACHINE, "no FUSE"),
                         ScopeItem.checked(Kind.FAULT, "kill", 3)));
 
-        String html = Report.html(record(result), "r");
+        String html = Report.html(record(run.checks()), Results.of(run), "r");
 
         assertThat(banner(html)).contains("VALID without disk faults", "disk faults (no FUSE)", "href=\"#scope\"");
         assertThat(html).containsSubsequence("id=\"scope\"", "ruled out by this machine: no FUSE", "<td>kill</td>");
     }
 
     /** Returns what a reader sees in each output, from the verdict on. */
-    private static Map<String, String> outputs(RunVerdict verdict, RunDirectory directory) throws Exception {
-        RunRecord run = record(verdict.result());
+    private static Map<String, String> outputs(Result verdict, RunDirectory directory) throws Exception {
+        RunRecord run = record(verdict.checks());
         String report = Report.html(run, verdict, directory, LogFormat.TEXT);
         String issue = entities(between(report, "aria-label=\"The issue in Markdown\">", "</textarea>"));
         Map<String, String> outputs = new LinkedHashMap<>();
@@ -169,8 +166,8 @@ class OpeningPropertyTest {
         outputs.put("issue", markdown(between(issue, "\n", "## Version")));
         outputs.put("report.html", page(report));
         outputs.put("JUnit XML", junit(Opening.of(verdict)));
-        if (verdict.decisions().isEmpty()) {
-            outputs.put("check --report", page(Report.ofHistory("h", run.history(), verdict.result(), List.of())));
+        if (verdict.decided().isEmpty()) {
+            outputs.put("check --report", page(Report.ofHistory("h", run.history(), verdict, List.of())));
         }
         return outputs;
     }
@@ -235,7 +232,7 @@ class OpeningPropertyTest {
         return new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
     }
 
-    private static RunVerdict generate(Random random) {
+    private static Result generate(Random random) {
         List<CheckResult> parts = new ArrayList<>(List.of(CheckResult.valid("first", text(random))));
         for (int i = random.nextInt(5) - 2; i >= 0; i--) {
             parts.add(violation("checker-" + i, pick(random, ANOMALIES), text(random)));
@@ -247,16 +244,16 @@ class OpeningPropertyTest {
         for (int i = random.nextInt(4); i > 0; i--) {
             items.add(item(random));
         }
-        CheckResult result = RunScope.add(CheckResult.compose("run", parts), new Scope(items));
-        if (result.verdict() != Verdict.INVALID || random.nextInt(4) == 0) {
-            return RunVerdict.of(result);
+        Observed result = Observed.of(CheckResult.compose("run", parts)).withScope(new Scope(items));
+        if (!result.failed() || random.nextInt(4) == 0) {
+            return Results.of(result);
         }
-        List<Decision> decisions = new ArrayList<>();
-        for (Failure failure : Failure.in(result)) {
+        List<Finding> decisions = new ArrayList<>();
+        for (Failure failure : result.failures()) {
             Status status = pick(random, List.of(Status.values()));
-            decisions.add(new Decision("id-" + decisions.size(), status, text(random), List.of(failure), false));
+            decisions.add(Results.finding("id-" + decisions.size(), status, text(random), List.of(failure)));
         }
-        return RunVerdict.of(result, decisions, false);
+        return Results.of(result, decisions);
     }
 
     private static ScopeItem item(Random random) {

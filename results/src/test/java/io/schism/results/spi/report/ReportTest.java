@@ -9,6 +9,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
@@ -32,8 +33,8 @@ class ReportTest {
         RunRecord run = new RunRecord(
                 SampleRuns.info(), History.of(operations), SampleRuns.faults(), result, List.of(HOSTILE), List.of());
 
-        String html = Report.html(run, "runs/x");
-        String text = ConsoleSummary.of(run, "runs/x", false);
+        String html = Results.html(run, "runs/x");
+        String text = Results.summary(run, "runs/x", false);
 
         assertThat(html).doesNotContain("<script>alert", "<img src=x", "<!--\u2028");
         assertThat(html.split("</script>", -1))
@@ -58,8 +59,8 @@ class ReportTest {
     void showsADrawingOnlyAsAnImage() {
         String drawing = "<svg xmlns=\"http://www.w3.org/2000/svg\"><script>alert(3)</script></svg>";
 
-        String html = Report.html(SampleRuns.transactions(drawing), "runs/x");
-        String broken = Report.html(SampleRuns.transactions("<svg"), "runs/x");
+        String html = Results.html(SampleRuns.transactions(drawing), "runs/x");
+        String broken = Results.html(SampleRuns.transactions("<svg"), "runs/x");
 
         assertThat(html).contains("<img src=\"data:image/svg+xml;base64,").doesNotContain("alert(3)");
         assertThat(broken).contains("G-single-realtime").doesNotContain("<img");
@@ -67,7 +68,7 @@ class ReportTest {
 
     @Test
     void showsViolationAndRepeatCommands() {
-        String html = Report.html(SampleRuns.invalid(2000), "runs/register/latest");
+        String html = Results.html(SampleRuns.invalid(2000), "runs/register/latest");
 
         assertThat(html)
                 .contains("<h3>Stale read <span", "<p class=\"violation\">read ")
@@ -77,8 +78,8 @@ class ReportTest {
 
     @Test
     void claimsNoDurationsOrAbsenceOfFaultsInLockStep() {
-        String valid = Report.html(explored(SampleRuns.valid(900)), "runs/x");
-        String invalid = Report.html(explored(SampleRuns.invalid(900)), "runs/x");
+        String valid = Results.html(explored(SampleRuns.valid(900)), "runs/x");
+        String invalid = Results.html(explored(SampleRuns.invalid(900)), "runs/x");
 
         assertThat(valid + invalid)
                 .doesNotContain("none injected", "No fault was injected", "timing will differ", "with 0 clients")
@@ -106,8 +107,8 @@ class ReportTest {
 
     @Test
     void describesRunsWithoutOperationsOrVerdict() {
-        assertThat(Report.html(SampleRuns.empty(), "runs/x")).contains("No operation was recorded");
-        assertThat(Report.html(SampleRuns.crashed(), "runs/x"))
+        assertThat(Results.html(SampleRuns.empty(), "runs/x")).contains("No operation was recorded");
+        assertThat(Results.html(SampleRuns.crashed(), "runs/x"))
                 .contains("ended before its history was checked")
                 .contains("This history has not been checked yet");
     }

@@ -8,6 +8,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;
 import io.schism.results.spi.logtext.LogFormat;
@@ -17,7 +18,6 @@ import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,34 +41,22 @@ class StoredReportTest {
         RunDirectory directory = RunStore.at(runs).create(run.info());
 
         directory.writeVerdict(
-                new RunVerdict(
-                        run.result(),
-                        List.of(),
-                        List.of(),
-                        Optional.of(new BugLabel("old-reads", true, "it matches", "upgrade", "", false)),
-                        Optional.empty(),
-                        false),
+                Results.labeled(run.result(), new BugLabel("old-reads", true, "it matches", "upgrade", "", false)),
                 List.of());
-        assertThat(banner(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT)))
+        assertThat(banner(Report.html(run, Results.of(run.result()), directory, LogFormat.TEXT)))
                 .contains(" in " + run.info().software() + "</h1>")
                 .contains("<b>Known bug old-reads:</b> it matches. Workaround: upgrade.");
-        assertThat(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT))
+        assertThat(Report.html(run, Results.of(run.result()), directory, LogFormat.TEXT))
                 .doesNotContain("standalone reproduction");
 
         directory.writeVerdict(
-                new RunVerdict(
-                        run.result(),
-                        List.of(),
-                        List.of(),
-                        Optional.of(new BugLabel("old-reads", false, "it is fixed", "", "", false)),
-                        Optional.empty(),
-                        false),
+                Results.labeled(run.result(), new BugLabel("old-reads", false, "it is fixed", "", "", false)),
                 List.of());
-        assertThat(banner(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT)))
+        assertThat(banner(Report.html(run, Results.of(run.result()), directory, LogFormat.TEXT)))
                 .contains("Treat this as a new failure")
                 .doesNotContain("Known bug");
         assertThat(banner(Report.html(
-                        SampleRuns.valid(50), RunVerdict.of(SampleRuns.valid(50).result()), directory, LogFormat.TEXT)))
+                        SampleRuns.valid(50), Results.of(SampleRuns.valid(50).result()), directory, LogFormat.TEXT)))
                 .doesNotContain("old-reads");
     }
 
@@ -78,17 +66,17 @@ class StoredReportTest {
         RunDirectory directory = RunStore.at(runs).create(run.info());
 
         directory.writeCards(List.of(Report.card(run, "3fa9c2d1", Failure.in(run.result()), "r")));
-        assertThat(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT))
+        assertThat(Report.html(run, Results.of(run.result()), directory, LogFormat.TEXT))
                 .containsOnlyOnce("<code>3fa9c2d1</code>")
                 .contains("./schism replay r ")
                 .doesNotContain("Worst new violation");
 
         directory.writeCards(
                 List.of(new Failure.Card("3fa9c2d1", "Replicas <diverged>", List.of("n2 restarted"), "", "", "", "")));
-        assertThat(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT))
+        assertThat(Report.html(run, Results.of(run.result()), directory, LogFormat.TEXT))
                 .containsPattern("(?s)Worst new violation.*Replicas &lt;diverged&gt;.*n2 restarted.*id=\"evidence\"");
         assertThat(Report.html(
-                        SampleRuns.valid(50), RunVerdict.of(SampleRuns.valid(50).result()), directory, LogFormat.TEXT))
+                        SampleRuns.valid(50), Results.of(SampleRuns.valid(50).result()), directory, LogFormat.TEXT))
                 .doesNotContain("3fa9c2d1");
     }
 
@@ -96,8 +84,7 @@ class StoredReportTest {
     void explainsWhyAnOlderRunHasNoMergedLog() {
         RunRecord run = SampleRuns.valid(50);
 
-        assertThat(Report.html(
-                        run, RunVerdict.of(run.result()), RunStore.at(runs).create(run.info()), LogFormat.TEXT))
+        assertThat(Report.html(run, Results.of(run.result()), RunStore.at(runs).create(run.info()), LogFormat.TEXT))
                 .contains("does not record when its clock started");
     }
 
@@ -128,7 +115,7 @@ class StoredReportTest {
         Files.writeString(
                 Files.createDirectories(directory.path().resolve("nodes/n1")).resolve("output.log"), log);
 
-        String html = Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT);
+        String html = Report.html(run, Results.of(run.result()), directory, LogFormat.TEXT);
 
         assertThat(html.getBytes(StandardCharsets.UTF_8).length).isBetween(4_000_000, 5_000_000);
         assertThat(html.contains(" of 600 lines.")).isTrue();
@@ -141,7 +128,7 @@ class StoredReportTest {
 
         String issue = IssueText.of(
                 run,
-                Report.undecided(run),
+                Results.of(run),
                 "Stale <read> @all",
                 Optional.empty(),
                 RunDiagram.of(run, Report.end(run)),
@@ -206,7 +193,7 @@ class StoredReportTest {
         BugLabel bug = new BugLabel("early", true, "it matches", "upgrade", "findings/early.sh", false);
 
         String issue = IssueText.of(
-                run, Report.undecided(run), "Title", Optional.of(bug), RunDiagram.of(run, Report.end(run)), logs, runs);
+                run, Results.of(run), "Title", Optional.of(bug), RunDiagram.of(run, Report.end(run)), logs, runs);
 
         assertThat(issue)
                 .contains("/registry/kkk", value, "(lease=694d9a0c51e3f207) → revision 77", "findings/early.sh")

@@ -4,31 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.ScopeItem.Kind;
-import io.schism.results.spi.verdict.RunVerdict;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ScopeTest {
     private static final ScopeItem NO_DISKS = ScopeItem.leftOut(CheckKind.DISK_FAULTS, Cause.MACHINE, "no FUSE");
 
     private static Result valid(ScopeItem... items) {
-        return Result.of(RunVerdict.of(RunScope.add(CheckResult.valid("set", "no violation"), Scope.of(items))));
-    }
-
-    @Test
-    void readsAroundKindsAndCausesOfAnotherVersion() {
-        Map<String, Object> counts = Map.of("needed", 0, "checked", 0, "excused", 0);
-        List<Map<String, Object>> items = List.of(new HashMap<>(counts), new HashMap<>(counts));
-        items.get(0).putAll(Map.of("kind", "galaxy", "id", "far"));
-        items.get(1).putAll(Map.of("kind", "fault", "id", "kill", "leftOut", "weather", "reason", "rain"));
-        CheckResult part = CheckResult.of(RunScope.NAME, Verdict.VALID, "", Map.<String, Object>of("items", items));
-
-        assertThat(ScopeText.gaps(RunScope.of(CheckResult.compose("run", List.of(part)))))
-                .containsExactly("fault kill (rain)");
+        return Results.of(Observed.of(CheckResult.valid("set", "no violation")).withScope(Scope.of(items)));
     }
 
     @Test
@@ -71,13 +57,12 @@ class ScopeTest {
         CheckResult run = CheckResult.compose(
                 "run", List.of(CheckResult.valid("store", "holds").withGuarantee("expiry", 0)));
 
-        CheckResult withoutDisks = RunScope.add(run, Scope.of(NO_DISKS));
-        CheckResult requested = RunScope.add(
-                withoutDisks,
-                Scope.of(ScopeItem.checked(Kind.GUARANTEE, "expiry", 0).requested()));
+        Observed withoutDisks = Observed.of(run).withScope(Scope.of(NO_DISKS));
+        Observed requested = withoutDisks.withScope(Scope.of(
+                NO_DISKS, ScopeItem.checked(Kind.GUARANTEE, "expiry", 0).requested()));
 
-        assertThat(withoutDisks.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(requested.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(RunScope.of(requested).gaps()).contains(NO_DISKS).hasSize(2);
+        assertThat(withoutDisks.obstacles()).isEmpty();
+        assertThat(requested.obstacles()).containsExactly("scope/expiry");
+        assertThat(requested.scope().gaps()).contains(NO_DISKS).hasSize(2);
     }
 }

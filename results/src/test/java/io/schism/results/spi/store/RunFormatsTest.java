@@ -10,6 +10,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.format.FaultLine;
+import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
@@ -56,14 +57,12 @@ class RunFormatsTest {
     @TempDir
     private Path runs;
 
-    record Interim(List<Map<String, Object>> violations) {}
-
     @Test
     void readsTheVerdictsAndIds() {
         RunDirectory run = RunStore.open(STORED.resolve("run"));
         RunDirectory search = RunStore.open(STORED.resolve("search"));
 
-        assertThat(run.readVerdict().orElseThrow().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(run.readChecks().orElseThrow().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(run.readFailures())
                 .map(Failure::name, Failure::bug)
                 .containsExactly(tuple("linearizable: nonlinearizable", "etcd-serializable-reads"));
@@ -202,11 +201,14 @@ class RunFormatsTest {
         Path copy = Files.createTempDirectory(runs, "copy").resolve(file.getFileName());
         switch (file.getFileName().toString()) {
             case "run.json" -> copy(RunFile.INFO, file, copy);
-            case "verdict.json" -> copy(RunFile.VERDICT, file, copy);
+            case "verdict.json" ->
+                RunFile.VERDICT.write(
+                        copy.resolveSibling(""),
+                        converted(RunFile.VERDICT.read(file.resolveSibling("")).orElseThrow()));
             case "cards.json" -> copy(RunFile.CARDS, file, copy);
             case "comparison.json" -> copy(RunFile.COMPARISON, file, copy);
             case "change.json" -> copy(RunFile.CHANGE, file, copy);
-            case "interim.json" -> copy(RunFile.interim(Interim.class), file, copy);
+            case "interim.json" -> copy(RunFile.INTERIM, file, copy);
             case "replicas.jsonl" -> copy(RunLines.REPLICAS, file, copy);
             case "resources.jsonl" -> copy(RunLines.RESOURCES, file, copy);
             case "incidents.jsonl" -> copy(RunLines.INCIDENTS, file, copy);
@@ -218,6 +220,30 @@ class RunFormatsTest {
                         .forEach(line -> JsonLines.add(copy, FaultLine.FORMAT.members(line)));
         }
         return copy;
+    }
+
+    /** Passes the failures and the checkers through the program's values. */
+    private static StoredVerdict converted(StoredVerdict file) {
+        return new StoredVerdict(
+                file.verdict(),
+                file.reason(),
+                file.status(),
+                file.firstViolationNanos(),
+                file.knownBug(),
+                file.cause(),
+                file.failedFast(),
+                file.results(),
+                file.failures().stream()
+                        .map(VerdictFormats::read)
+                        .map(VerdictFormats::stored)
+                        .toList(),
+                file.decisions(),
+                file.notTested(),
+                file.notes(),
+                file.checkers().stream()
+                        .map(CheckFormats::read)
+                        .map(CheckFormats::stored)
+                        .toList());
     }
 
     private static <T> void copy(RunFile<T> format, Path file, Path copy) {

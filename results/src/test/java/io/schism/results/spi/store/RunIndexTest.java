@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.results.SampleRuns;
-import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.Results;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ class RunIndexTest {
         store = RunStore.at(directory);
         index = store.index();
         run = store.create(SampleRuns.valid(10).info());
-        run.writeVerdict(RunVerdict.of(CheckResult.valid("checker", "fine")), List.of());
+        run.writeVerdict(Results.of(CheckResult.valid("checker", "fine")), List.of());
     }
 
     @Test
@@ -42,7 +42,7 @@ class RunIndexTest {
     void followsARunThatIsRecheckedEditedAndRemoved() throws IOException {
         assertThat(index.runs().get(0).summary().verdict()).isEqualTo(Verdict.VALID);
 
-        run.writeVerdict(RunVerdict.of(CheckResult.unknown("checker", "no time")), List.of());
+        run.writeVerdict(Results.of(CheckResult.unknown("checker", "no time")), List.of());
         assertThat(index.runs().get(0).summary().verdict()).isEqualTo(Verdict.UNKNOWN);
 
         String info = Files.readString(run.infoFile());

@@ -19,10 +19,10 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,9 +74,9 @@ class RunStoreTest {
         CheckResult result = run.result();
         assertThat(result).isNotNull();
 
-        stored.writeVerdict(RunVerdict.of(result), List.of("a note"));
+        stored.writeVerdict(Results.of(result), List.of("a note"));
 
-        CheckResult read = stored.readVerdict().orElseThrow();
+        CheckResult read = stored.readChecks().orElseThrow();
         assertThat(read.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(read.reason()).isEqualTo(result.reason());
         assertThat(read.parts()).containsExactly(result);
@@ -90,12 +90,12 @@ class RunStoreTest {
     void neverReadsADamagedVerdictAsValid() throws IOException {
         RunDirectory run = RunStore.at(directory).create(SampleRuns.info());
         Files.writeString(run.verdictFile(), "{\"verdict\": \"val");
-        assertThatThrownBy(run::readVerdict).isInstanceOf(RunStoreException.class);
+        assertThatThrownBy(run::readChecks).isInstanceOf(RunStoreException.class);
         assertThat(RunStore.at(directory).index().runs().get(0).summary().verdict())
                 .isEqualTo(Verdict.UNKNOWN);
         Files.writeString(
                 run.verdictFile(), "{\"verdict\": \"fine\", \"reason\": \"\", \"notes\": [], \"checkers\": []}");
-        assertThat(run.readVerdict().orElseThrow().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(run.readChecks().orElseThrow().verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test

@@ -20,9 +20,9 @@ import io.schism.checkers.spi.replica.Observation.Timing;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.Results;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestFile;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -119,7 +119,7 @@ class StoredRunTest {
 
     @Test
     void readsVerdict() throws IOException {
-        CheckResult result = run.readVerdict().orElseThrow();
+        CheckResult result = run.readChecks().orElseThrow();
         History history = HistoryReader.read(run.historyFile());
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
@@ -184,12 +184,12 @@ class StoredRunTest {
 
         copy.writeTest(TestFile.read(recorded().resolve(TestFile.NAME)));
         copy.writeInfo(run.readInfo().orElseThrow());
-        copy.writeVerdict(RunVerdict.of(run.readVerdict().orElseThrow()), run.readNotes());
+        copy.writeVerdict(Results.of(run.readChecks().orElseThrow()), run.readNotes());
 
         assertThat(copy.infoFile())
                 .usingCharset(StandardCharsets.UTF_8)
                 .hasContent(Files.readString(run.infoFile()).replaceFirst("\n", "\n  \"formatVersion\" : 2,\n"));
-        assertThat(copy.readVerdict()).isEqualTo(run.readVerdict());
+        assertThat(copy.readChecks()).isEqualTo(run.readChecks());
         assertThat(copy.readNotes()).isEqualTo(run.readNotes());
         assertThat(copy.verdictFile())
                 .content(StandardCharsets.UTF_8)

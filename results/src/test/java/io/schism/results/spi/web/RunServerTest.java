@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.results.SampleRuns;
-import io.schism.results.spi.report.Report;
+import io.schism.results.spi.Results;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(30)
 class RunServerTest {
     private static final String ID = "register/20261120T153012Z-42";
-    private static final String REPORT = Report.html(SampleRuns.valid(500), ID);
+    private static final String REPORT = Results.html(SampleRuns.valid(500), ID);
 
     @TempDir
     private Path directory;
@@ -58,7 +57,7 @@ class RunServerTest {
         RunDirectory stored = store.create(run.info());
         CheckResult result = run.result();
         assertThat(result).isNotNull();
-        stored.writeVerdict(RunVerdict.of(result), run.notes());
+        stored.writeVerdict(Results.of(result), run.notes());
         stored.writeReport(REPORT);
         Files.writeString(
                 Files.createDirectories(stored.path().resolve("nodes/n1")).resolve("evil.html"),
@@ -144,10 +143,10 @@ class RunServerTest {
     @Test
     void listsAnAcceptedViolationWithoutAGreenChip() throws IOException {
         RunRecord run = SampleRuns.invalid(300);
-        Decision accepted = new Decision("bug", Status.ACCEPTED, "", Failure.in(run.result()), false);
+        Finding accepted = Results.finding("bug", Status.ACCEPTED, "", Failure.in(run.result()));
         RunStore.at(directory.resolve("runs"))
                 .create(run.info())
-                .writeVerdict(RunVerdict.of(run.result(), List.of(accepted), false), List.of());
+                .writeVerdict(Results.of(run.result(), List.of(accepted)), List.of());
 
         assertThat(get("/")).contains("chip unknown\">! accepted<");
     }

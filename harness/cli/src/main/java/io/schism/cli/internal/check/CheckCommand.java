@@ -6,7 +6,6 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
@@ -23,7 +22,6 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spi.report.CommandLine;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -221,8 +219,8 @@ public final class CheckCommand extends Subcommand {
                     output.write(run);
                 }
                 CheckOutput.Checked checked = Collections.max(
-                        runs, Comparator.comparing(run -> run.verdict().verdict()));
-                worst = worst.and(checked.verdict().verdict());
+                        runs, Comparator.comparing(run -> run.result().verdict()));
+                worst = worst.and(checked.result().verdict());
                 if (report != null) {
                     Optional<String> page = wall.run(() -> task.source().page(checked, commandLine()));
                     if (page.isPresent()) {
@@ -350,7 +348,7 @@ public final class CheckCommand extends Subcommand {
             concluded.add(wall.run(
                             () -> task.source().conclude(run, task.checker().get(), baseline, request.budget()))
                     .orElseGet(() -> run.with(
-                            run.verdict(),
+                            run.result(),
                             List.of("The " + wall.ranOutBefore("the violations were compared with the known bugs")))));
         }
         return concluded;
@@ -387,8 +385,7 @@ public final class CheckCommand extends Subcommand {
     }
 
     private static List<CheckOutput.Checked> withoutHistory(Task task, CheckResult result) {
-        return List.of(new CheckOutput.Checked(
-                task.source().path(), RunVerdict.of(result), 0, 0, History.of(List.of()), Optional.empty(), List.of()));
+        return List.of(CheckOutput.Checked.withoutHistory(task.source().path(), result));
     }
 
     private HistoryStream stream(CheckSource source) {

@@ -1,5 +1,6 @@
 package io.schism.cli.internal.check;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.json.JsonStreams;
 import io.schism.base.spi.text.Formats;
@@ -11,12 +12,14 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationWriter;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.txn.IsolationDetails;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.TestTarget;
+import io.schism.results.spi.store.CheckerList;
+import io.schism.results.spi.store.VerdictFormats;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.results.spi.verdict.Decision;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -42,7 +45,7 @@ interface CheckOutput {
      * The result of checking one file.
      *
      * @param path the path as given by the user
-     * @param verdict the checker's result, and what the baseline makes of it
+     * @param result the checker's result, and what the baseline makes of it
      * @param millis the checking time in milliseconds; the median if the check was repeated
      * @param operations the number of client invocations
      * @param history the checked history; empty if it was streamed
@@ -51,7 +54,7 @@ interface CheckOutput {
      */
     record Checked(
             Path path,
-            RunVerdict verdict,
+            Result result,
             double millis,
             long operations,
             History history,
@@ -61,11 +64,18 @@ interface CheckOutput {
             notes = List.copyOf(notes);
         }
 
-        CheckResult result() {
-            return verdict.result();
+        /** Returns what was observed in a file, before any baseline applies. */
+        static Result judge(Path path, Observed observed) {
+            return Judge.run(observed, TestTarget.ofHistory(path.toString()));
         }
 
-        Checked with(RunVerdict reached, List<String> moreNotes) {
+        /** Returns the result of a file whose history was not read. */
+        static Checked withoutHistory(Path path, CheckResult checks) {
+            return new Checked(
+                    path, judge(path, Observed.of(checks)), 0, 0, History.of(List.of()), Optional.empty(), List.of());
+        }
+
+        Checked with(Result reached, List<String> moreNotes) {
             return new Checked(
                     path,
                     reached,
@@ -90,22 +100,21 @@ interface CheckOutput {
 
         @Override
         public void write(Checked checked) {
-            Result result = Result.of(checked.verdict());
+            Result result = checked.result();
             out.println((result.status() + " " + result.qualifier()).strip() + "  " + duration(checked.millis()) + "  "
                     + checked.path());
             checked.dropped().ifPresent(dropped -> detail("Ignored " + dropped));
             checked.notes().forEach(note -> detail(note));
-            if (checked.result().verdict() != Verdict.VALID) {
-                explain(checked, result);
+            if (result.withoutBaseline() != Verdict.VALID) {
+                explain(result);
             }
             if (baseline) {
-                checked.verdict().decisions().forEach(decision -> detail(decision.describe()));
-                if (checked.verdict().verdict() == Verdict.UNKNOWN
-                        && !checked.verdict().decisions().isEmpty()) {
-                    detail(checked.verdict().reason());
+                result.decided().forEach(finding -> detail(finding.describe()));
+                if (result.verdict() == Verdict.UNKNOWN && !result.decided().isEmpty()) {
+                    detail(result.reason());
                 }
             }
-            ProtocolReport.excusedIn(checked.result()).ifPresent(excused -> detail("Raft's rules, " + excused));
+            ProtocolReport.excusedIn(result.checks()).ifPresent(excused -> detail("Raft's rules, " + excused));
             Opening.of(result).notTested().ifPresent(gaps -> detail("Not tested: " + gaps));
             out.flush();
         }
@@ -127,11 +136,11 @@ interface CheckOutput {
         }
 
         /** Prints the first violations, starting with the worst finding, or else the reason. */
-        private void explain(Checked checked, Result result) {
+        private void explain(Result result) {
             Optional<Evidence> worst = result.findings().stream()
                     .findFirst()
-                    .flatMap(finding -> finding.lead().evidenceIn(checked.result()));
-            List<Evidence> evidence = checked.result()
+                    .map(finding -> finding.lead().evidence());
+            List<Evidence> evidence = result.checks()
                     .allEvidence()
                     .sorted(Comparator.comparing(found -> !worst.equals(Optional.of(found))))
                     .toList();
@@ -164,28 +173,26 @@ interface CheckOutput {
 
         @Override
         public void unreadable(Path path, String message) {
-            CheckResult unreadable = CheckResult.unknown("reader", message);
-            write(new Checked(
-                    path, RunVerdict.of(unreadable), 0, 0, History.of(List.of()), Optional.empty(), List.of()));
+            write(Checked.withoutHistory(path, CheckResult.unknown("reader", message)));
         }
 
         private void write(JsonGenerator generator, Checked checked) {
-            RunVerdict verdict = checked.verdict();
-            CheckResult result = checked.result();
+            Result verdict = checked.result();
+            CheckResult result = CheckerList.combined(verdict);
             generator.writeStartObject();
             generator.writeStringProperty("path", checked.path().toString());
             generator.writeStringProperty("checker", result.checker());
             generator.writeStringProperty("verdict", verdict.verdict().id());
             generator.writeStringProperty("reason", verdict.reason());
-            Optional<BugLabel> bug = verdict.label();
+            Optional<BugLabel> bug = verdict.attribution().label();
             if (bug.isPresent()) {
                 generator.writeStringProperty(
                         bug.get().confirmed() ? "knownBug" : "resembles",
                         bug.get().id());
             }
             if (baseline) {
-                writeDecisions(generator, "accepted", verdict.accepted());
-                writeDecisions(generator, "rejected", verdict.rejected());
+                writeFindings(generator, "accepted", verdict.passing());
+                writeFindings(generator, "rejected", verdict.rejected());
             }
             Optional<String> excused = ProtocolReport.excusedIn(result);
             if (excused.isPresent()) {
@@ -200,7 +207,7 @@ interface CheckOutput {
                 writeArray(generator, "notTested", result.notTested());
             }
             generator.writeName("scope");
-            generator.writeRawValue(Json.line(RunScope.json(result)));
+            generator.writeRawValue(Json.line(CheckerList.json(verdict.scope())));
             if (checked.dropped().isPresent()) {
                 generator.writeStringProperty("dropped", checked.dropped().get());
             }
@@ -215,9 +222,9 @@ interface CheckOutput {
             generator.writeEndObject();
         }
 
-        private static void writeDecisions(JsonGenerator generator, String name, List<Decision> decisions) {
+        private static void writeFindings(JsonGenerator generator, String name, List<Finding> findings) {
             generator.writeName(name);
-            generator.writeRawValue(Json.line(decisions));
+            generator.writeRawValue(Json.line(VerdictFormats.json(findings)));
         }
 
         private static void writeArray(JsonGenerator generator, String name, Collection<String> values) {

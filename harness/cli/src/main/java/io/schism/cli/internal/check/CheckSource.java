@@ -13,6 +13,7 @@ import io.schism.checkers.history.RecordedHistory;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -144,6 +145,11 @@ interface CheckSource {
      */
     default boolean isOwnRun() {
         return false;
+    }
+
+    /** Returns a result of the checker, with what else the source has recorded, such as its problems and its scope. */
+    default Observed observed(CheckResult checks) {
+        return Observed.of(checks);
     }
 
     /**

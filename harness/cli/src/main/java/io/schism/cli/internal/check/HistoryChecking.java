@@ -18,7 +18,6 @@ import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.history.Unmodeled;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -140,7 +139,7 @@ final class HistoryChecking {
         }
         return new CheckOutput.Checked(
                 source.path(),
-                RunVerdict.of(result),
+                CheckOutput.Checked.judge(source.path(), source.observed(result)),
                 millis,
                 history.profile().invocations(),
                 recorded.history(),

@@ -25,6 +25,9 @@ import java.util.concurrent.atomic.LongAdder;
  */
 record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantees, long recordedLines)
         implements StreamedRecording.Wrapper {
+    /** The name of the comparison with the original result. */
+    static final String HISTORY = "history";
+
     @Override
     public String name() {
         return checker.name();
@@ -65,7 +68,7 @@ record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantee
     }
 
     private CheckResult withUnknown(CheckResult now, String reason) {
-        List<CheckResult> parts = new ArrayList<>(List.of(CheckResult.unknown("history", reason)));
+        List<CheckResult> parts = new ArrayList<>(List.of(CheckResult.unknown(HISTORY, reason)));
         parts.addAll(now.parts().isEmpty() ? List.of(now) : now.parts());
         return CheckResult.compose(name(), parts);
     }

@@ -8,7 +8,6 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
@@ -21,13 +20,15 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
@@ -86,8 +87,9 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     /** Refuses a history with gaps: a read of a value that was written in a gap would look like a violation. */
     @Override
     public Optional<String> uncheckableReason() {
-        String original = run.readVerdict()
-                .map(result -> "; the run itself was " + result.verdict().id() + " (" + result.reason() + ")")
+        String original = run.readObserved()
+                .map(stored -> "; the run itself was "
+                        + CheckOutput.Checked.judge(path, stored).verdict().id() + " (" + stored.describe() + ")")
                 .orElseGet(this::describeAnnouncements);
         return run.history().describeMissing().map(missing -> missing + ", so it cannot be checked again" + original);
     }
@@ -195,7 +197,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     }
 
     private Checker compared(Checker checker, boolean sameGuarantees) {
-        return run.readVerdict()
+        return run.readChecks()
                 .<Checker>map(original -> new RecheckedRun(checker, original, sameGuarantees, recordedLines(original)))
                 .orElse(checker);
     }
@@ -229,7 +231,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         return !info.inLockStep()
                 && !run.history().segmented()
                 && run.historyFile().toFile().length() == 0
-                && run.readVerdict()
+                && run.readChecks()
                         .filter(original -> original.find(checker.name()).isEmpty())
                         .isPresent();
     }
@@ -240,18 +242,27 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     }
 
     @Override
+    public Observed observed(CheckResult checks) {
+        Observed observed = stored().map(stored -> stored.observed(checks)).orElse(Observed.of(checks));
+        // A change of the files comes before the problems that the run had.
+        return observed.withProblems(observed.problems().stream()
+                .map(it -> new Problem(it.kind(), it.reason(), it.after().or(() -> Optional.of(RecheckedRun.HISTORY))))
+                .toList());
+    }
+
+    @Override
     public CheckOutput.Checked conclude(CheckOutput.Checked checked, Checker checker, Baseline baseline, Budget budget)
             throws IOException {
         Optional<StoredRun> stored = stored();
-        if (stored.isEmpty() || checked.result().verdict() != Verdict.INVALID) {
+        if (stored.isEmpty() || !checked.result().observed().failed()) {
             return checked; // without a failure, the history need not be loaded
         }
         List<String> notes = new ArrayList<>();
-        RunVerdict verdict = stored.get()
-                .with(checked.result(), CheckerChoice.parts(checker), budget)
-                .verdict(baseline, notes::add);
-        verdict.label().map(BugLabel::describe).ifPresent(notes::add);
-        return checked.with(verdict, notes);
+        Result result = stored.get()
+                .with(checked.result().observed(), CheckerChoice.parts(checker), budget)
+                .judge(baseline, notes::add);
+        result.attribution().label().map(BugLabel::describe).ifPresent(notes::add);
+        return checked.with(result, notes);
     }
 
     /**
@@ -300,13 +311,14 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
             return CheckSource.super.page(checked, command);
         }
         RunRecord record = stored.get()
-                .with(checked.result(), List.of(), Budget.ofDefaults())
+                .with(checked.result().observed(), List.of(), Budget.ofDefaults())
                 .record();
         List<String> notes = new ArrayList<>(record.notes());
         checked.dropped().ifPresent(dropped -> notes.add("The history omits " + dropped));
         return Report.html(
-                record.with(checked.result(), notes).withCause(checked.verdict().cause()),
-                checked.verdict(),
+                record.with(checked.result().checks(), notes)
+                        .withCause(checked.result().attribution().cause()),
+                checked.result(),
                 run,
                 stored.get().system().map(LogFormat::of).orElse(LogFormat.TEXT));
     }

@@ -10,17 +10,16 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.ConsoleSummary;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Result;
-import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.CheckerList;
 import io.schism.results.spi.store.StoredJson;
+import io.schism.results.spi.store.VerdictFormats;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.results.spi.verdict.Decision;
-import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -112,7 +111,7 @@ public record RunSeries(
     }
 
     private static Verdict verdict(RunOutcome run) {
-        return run.verdict().verdict();
+        return run.result().verdict();
     }
 
     private RunOutcome run(RunConfiguration configuration, AtomicBoolean stopped) {
@@ -156,10 +155,8 @@ public record RunSeries(
     }
 
     private String line(int number, RunOutcome outcome) {
-        Result result = Result.of(outcome.verdict());
-        String reason = outcome.result().verdict() == Verdict.VALID
-                ? ""
-                : "  " + outcome.verdict().reason();
+        Result result = outcome.result();
+        String reason = result.withoutBaseline() == Verdict.VALID ? "" : "  " + result.reason();
         return "run " + number + " of " + maxRuns + "  " + (result.status() + " " + result.qualifier()).strip()
                 + "  seed "
                 + outcome.record().info().seed() + "  "
@@ -174,29 +171,29 @@ public record RunSeries(
                 "\n"
                         + ConsoleSummary.of(
                                 outcome.record(),
-                                outcome.verdict(),
+                                outcome.result(),
                                 outcome.directory().toString(),
                                 Terminal.OUT.supportsColor()));
         out.print(suggestion(test, outcome.record().info()));
-        if (outcome.verdict().decisions().stream()
-                .anyMatch(decision -> baseline.isPresent() || decision.status() != Status.NEW)) {
-            printDecisions(outcome.verdict());
+        if (outcome.result().decided().stream()
+                .anyMatch(finding -> baseline.isPresent() || finding.status() != Status.NEW)) {
+            printFindings(outcome.result());
         }
     }
 
     /** Ends the summary with what the baseline accepted, and with the verdict that results. */
-    private void printDecisions(RunVerdict run) {
+    private void printFindings(Result run) {
         out.println();
-        for (Decision decision : run.accepted()) {
-            out.println(decision.describe());
+        for (Finding finding : run.passing()) {
+            out.println(finding.describe());
         }
-        for (Decision decision : run.rejected()) {
-            out.println(decision.describe());
+        for (Finding finding : run.rejected()) {
+            out.println(finding.describe());
             out.println(
-                    "accept  " + CommandLine.schism(List.of("nightly", "accept", decision.id(), "--reason", "TEXT")));
+                    "accept  " + CommandLine.schism(List.of("nightly", "accept", finding.id(), "--reason", "TEXT")));
         }
         out.println();
-        out.println((run.verdict().name() + " " + Result.of(run).qualifier()).strip() + "  " + run.reason());
+        out.println((run.verdict().name() + " " + run.qualifier()).strip() + "  " + run.reason());
     }
 
     /**
@@ -214,25 +211,25 @@ public record RunSeries(
 
     /** Formats the outcome as a single-line JSON object. */
     private String object(RunOutcome outcome) {
-        RunVerdict verdict = outcome.verdict();
-        OptionalLong first = outcome.result().firstViolationTime();
-        Optional<BugLabel> bug = verdict.label();
+        Result result = outcome.result();
+        OptionalLong first = result.checks().firstViolationTime();
+        Optional<BugLabel> bug = result.attribution().label();
         JsonOutput object = new JsonOutput(
-                verdict.verdict(),
-                verdict.reason(),
+                result.verdict(),
+                result.reason(),
                 first.isPresent() ? first.getAsLong() : null,
                 bug.filter(BugLabel::confirmed).map(BugLabel::id).orElse(null),
                 bug.filter(label -> !label.confirmed()).map(BugLabel::id).orElse(null),
-                verdict.assessment(),
-                verdict.failures(),
-                RunScope.json(outcome.result()),
-                baseline.isPresent() ? verdict.accepted() : null,
-                baseline.isPresent() ? verdict.rejected() : null,
-                verdict.failedFast(),
+                result.assessment(),
+                VerdictFormats.jsonOfFailures(result.attribution().failures()),
+                CheckerList.json(result.scope()),
+                baseline.isPresent() ? VerdictFormats.json(result.passing()) : null,
+                baseline.isPresent() ? VerdictFormats.json(result.rejected()) : null,
+                result.observed().failedFast(),
                 outcome.directory().toString(),
                 outcome.record().info().seed(),
                 outcome.record().activity().invocations(),
-                outcome.result().parts().stream()
+                CheckerList.of(result.observed()).stream()
                         .map(part -> new Part(part.checker(), part.verdict(), part.reason()))
                         .toList(),
                 outcome.record().notes());
@@ -247,10 +244,10 @@ public record RunSeries(
             @Nullable String knownBug,
             @Nullable String resembles,
             Assessment results,
-            List<Failure> failures,
+            List<?> failures,
             List<?> scope,
-            @Nullable List<Decision> accepted,
-            @Nullable List<Decision> rejected,
+            @Nullable List<?> accepted,
+            @Nullable List<?> rejected,
             boolean failedFast,
             String directory,
             long seed,

@@ -2,6 +2,7 @@ package io.schism.cli.internal.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
@@ -9,12 +10,13 @@ import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.workloads.Workload;
 import io.schism.workloads.spi.catalog.Workloads;
 import java.io.File;
@@ -170,7 +172,12 @@ class CheckCommandTest {
     }
 
     private static void writeVerdict(Path run, CheckResult... parts) {
-        RunStore.open(run).writeVerdict(RunVerdict.of(CheckResult.compose("run", List.of(parts))), List.of());
+        RunStore.open(run)
+                .writeVerdict(
+                        Judge.run(
+                                Observed.of(CheckResult.compose("run", List.of(parts))),
+                                TestTarget.ofHistory("history.jsonl")),
+                        List.of());
     }
 
     @Test
@@ -468,7 +475,12 @@ class CheckCommandTest {
         Files.writeString(
                 Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), "panic: index 17 is missing\n");
         String note = "uncaught exception or panic on n1: panic: index 17 is missing (nodes/n1/output.log:1)";
-        RunStore.open(run).writeVerdict(RunVerdict.of(CheckResult.unknown("run", "stopped early")), List.of(note));
+        RunStore.open(run)
+                .writeVerdict(
+                        Judge.run(
+                                Observed.of(CheckResult.unknown("run", "stopped early")),
+                                TestTarget.ofHistory("history.jsonl")),
+                        List.of(note));
 
         assertThat(CommandRun.of("check", run.toString()).out()).contains(note);
     }

@@ -2,6 +2,7 @@ package io.schism.cli.internal.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.CheckResult;
@@ -9,8 +10,9 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationWriter;
 import io.schism.cli.CommandRun;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.workloads.Workload;
 import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
@@ -109,7 +111,10 @@ class CheckSourceAgreementIT {
                         + "\"environment\": \"\", \"started\": \"2020-01-01T00:00:00Z\", \"ended\": null, \"versions\": {}}");
         RunStore.open(directory)
                 .writeVerdict(
-                        RunVerdict.of(CheckResult.compose("run", List.of(CheckResult.valid("nemesis", "no faults")))),
+                        Judge.run(
+                                Observed.of(
+                                        CheckResult.compose("run", List.of(CheckResult.valid("nemesis", "no faults")))),
+                                TestTarget.ofHistory("history.jsonl")),
                         List.of());
         JsonNode run = json("check", directory.toString(), "--json");
         JsonNode file = json("check", history.toString(), "--workload", workload, "--json");

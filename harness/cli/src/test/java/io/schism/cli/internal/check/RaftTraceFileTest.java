@@ -2,6 +2,7 @@ package io.schism.cli.internal.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryOptions;
@@ -11,9 +12,10 @@ import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.StoredRun;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +49,7 @@ final class RaftTraceFileTest {
                  "environment": "local", "started": "2020-01-01T00:00:00Z", "ended": null, "versions": {}}
                 """);
         RunDirectory directory = RunStore.open(run);
-        directory.writeVerdict(RunVerdict.of(original), List.of());
+        directory.writeVerdict(Judge.run(Observed.of(original), TestTarget.ofHistory("history.jsonl")), List.of());
         return new StoredRun(directory, directory.readInfo().orElseThrow(), Optional.empty())
                 .checker(List.of(), part -> false)
                 .findings()

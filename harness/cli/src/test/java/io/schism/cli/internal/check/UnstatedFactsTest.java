@@ -2,10 +2,12 @@ package io.schism.cli.internal.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.CheckResult;
 import io.schism.cli.CommandRun;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,7 +158,9 @@ class UnstatedFactsTest {
                         workload, environment, workload.equals("none") ? "" : resolved));
         RunStore.open(directory)
                 .writeVerdict(
-                        RunVerdict.of(CheckResult.compose("run", List.of(CheckResult.valid("case", "passed")))),
+                        Judge.run(
+                                Observed.of(CheckResult.compose("run", List.of(CheckResult.valid("case", "passed")))),
+                                TestTarget.ofHistory("history.jsonl")),
                         List.of());
 
         CommandRun run = CommandRun.of("check", directory.toString());

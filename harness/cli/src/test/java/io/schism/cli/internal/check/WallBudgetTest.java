@@ -97,7 +97,8 @@ class WallBudgetTest {
                         request,
                         List.of())
                 .check(Optional.ofNullable(model).map(name -> CheckerCatalog.named(name, request.options())), true)
-                .result();
+                .result()
+                .checks();
 
         assertThat(result.verdict()).isEqualTo(expected);
         assertThat(result.reason().contains("7 was never written")).isEqualTo(read == 7);

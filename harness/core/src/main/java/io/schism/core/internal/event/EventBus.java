@@ -20,7 +20,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,18 +132,13 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
 
     @Override
     public List<CheckResult> alarms() {
-        return withFailure(checkers.stream().flatMap(checker -> checker.alarm().stream()));
+        return checkers.stream().flatMap(checker -> checker.alarm().stream()).toList();
     }
 
     /** Returns the results of the added checkers. Call this after {@link #close}. */
     @Override
     public List<CheckResult> results() {
-        return withFailure(checkers.stream().map(GuardedChecker::result));
-    }
-
-    private List<CheckResult> withFailure(Stream<CheckResult> results) {
-        return Stream.concat(failure().map(reason -> CheckResult.unknown("harness", reason)).stream(), results)
-                .toList();
+        return checkers.stream().map(GuardedChecker::result).toList();
     }
 
     /** Returns the first reason why an event may be missing from the verdict, if any. */

@@ -5,7 +5,6 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.linear.Linearizable;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Attributes violations of linearizability. The checker stops at the first violation of a key, and a later one could
  * have another cause, so the history is checked again with the staleness that a bug allows.
- *
- * @param onEvidence receives the violations that these checks find
  */
 record NonlinearizableKeys(
         RunRecord run,
@@ -38,8 +34,7 @@ record NonlinearizableKeys(
         Surroundings surroundings,
         Checker checker,
         Budget budget,
-        BudgetMeter meter,
-        Consumer<Evidence> onEvidence) {
+        BudgetMeter meter) {
     /** How much earlier than recorded an election may have happened, in nanoseconds. */
     private static final long LOG_ERROR = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -158,9 +153,7 @@ record NonlinearizableKeys(
     }
 
     private Optional<Violation> firstViolation(InvalidCheck part) {
-        Optional<Evidence> first = part.result().allEvidence().findFirst();
-        first.ifPresent(onEvidence);
-        return first.map(evidence -> surroundings.violation(run, evidence));
+        return part.result().allEvidence().findFirst().map(evidence -> surroundings.violation(run, evidence));
     }
 
     private CheckResult check(History history) {

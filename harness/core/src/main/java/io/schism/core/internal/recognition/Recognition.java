@@ -15,11 +15,11 @@ import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.cause.Causes;
+import io.schism.results.spi.result.Attribution;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Attributes each violation of a run to a known bug, or to none. This includes the violations that a checker counts
@@ -47,9 +48,6 @@ public final class Recognition {
     private final Surroundings surroundings;
     private final Map<String, Optional<CheckResult>> rechecked = new HashMap<>();
 
-    /** The violations that were examined, including those that only a repeated check lists. */
-    private final List<Evidence> examinedEvidence = new ArrayList<>();
-
     /** Restarts for each check, so that an expensive one does not leave the violations of the others unexamined. */
     private BudgetMeter meter;
 
@@ -65,7 +63,7 @@ public final class Recognition {
     }
 
     /**
-     * Returns the verdict of a checked run with its failures attributed, but not yet decided.
+     * Attributes the violations of a checked run.
      *
      * @param run the run, whose history may be an excerpt
      * @param archive the whole history
@@ -73,11 +71,11 @@ public final class Recognition {
      * @param checkers the checkers of the workload, which are run again to get the violations that they did not list
      * @param budget limits the search in each check; if it runs out, the remaining violations are attributed to no bug
      */
-    public static RunVerdict classify(
+    public static Recognized classify(
             RunRecord run, HistoryArchive archive, ApplicableBugs bugs, List<Checker> checkers, Budget budget) {
         CheckResult result = Objects.requireNonNull(run.result(), "the run has not been checked");
         if (result.verdict() != Verdict.INVALID) {
-            return RunVerdict.of(result);
+            return new Recognized(result, Attribution.of(List.of()));
         }
         Recognition recognition = new Recognition(run, cached(run, result, archive), bugs, checkers, budget);
         List<Failure> failures = Failure.merge(recognition.attributeAll(result).stream()
@@ -85,32 +83,50 @@ public final class Recognition {
                                 .filter(bug -> failure.count() > bug.maxViolations())
                                 .isPresent()
                         ? failure.causedBy("")
-                        : failure));
-        return new RunVerdict(
-                recognition.withEvidenceOf(failures, result),
-                failures,
-                List.of(),
-                recognition.label(failures),
-                Causes.ofFirst(run, bugs.system()),
-                false);
+                        : failure)
+                .map(failure -> anchored(failure, result)));
+        return new Recognized(
+                withEvidenceOf(failures, result),
+                new Attribution(failures, recognition.label(failures), Causes.ofFirst(run, bugs.system())));
+    }
+
+    /**
+     * The attributed violations of a run.
+     *
+     * @param checks the result of the checkers, which lists the evidence of each failure that has any
+     */
+    public record Recognized(CheckResult checks, Attribution attribution) {}
+
+    /**
+     * A repeated check describes a violation anew. Returns the failure with the listed evidence of the same moment
+     * instead. It keeps its own only if the checker's result can list that too.
+     */
+    private static Failure anchored(Failure failure, CheckResult result) {
+        if (failure.candidatesIn(result).anyMatch(listed -> listed.equals(failure.evidence()))) {
+            return failure;
+        }
+        boolean listable = result.parts().stream()
+                .anyMatch(part ->
+                        part.checker().equals(failure.checker()) && part.parts().isEmpty());
+        return failure.withEvidence(failure.candidatesIn(result)
+                .filter(listed -> listed.time().equals(failure.time())
+                        && (listed.time().isPresent() || failure.evidence() == null))
+                .findFirst()
+                .orElse(listable ? failure.evidence() : null));
     }
 
     /** Adds the evidence of each failure that only a repeated check has described, so that reports can show it. */
-    private CheckResult withEvidenceOf(List<Failure> failures, CheckResult result) {
-        List<CheckResult> parts = new ArrayList<>();
-        for (CheckResult part : result.parts()) {
-            List<Evidence> evidence = new ArrayList<>(part.evidence());
-            failures.stream()
-                    .filter(failure -> failure.checker().equals(part.checker())
-                            && part.parts().isEmpty()
-                            && failure.evidenceIn(result).isEmpty())
-                    .flatMap(failure -> examinedEvidence.stream()
-                            .filter(found -> found.message().equals(failure.message()))
-                            .limit(1))
-                    .forEach(evidence::add);
-            parts.add(part.withEvidence(evidence));
-        }
-        return result.withParts(parts);
+    private static CheckResult withEvidenceOf(List<Failure> failures, CheckResult result) {
+        return result.withParts(result.parts().stream()
+                .map(part -> part.withEvidence(Stream.concat(
+                                part.evidence().stream(),
+                                failures.stream()
+                                        .filter(failure -> failure.checker().equals(part.checker()))
+                                        .flatMap(failure -> Stream.ofNullable(failure.evidence()))
+                                        .filter(found -> result.allEvidence().noneMatch(found::equals))
+                                        .distinct())
+                        .toList()))
+                .toList());
     }
 
     /**
@@ -126,9 +142,7 @@ public final class Recognition {
     }
 
     /** Names every known bug among the failures. If a violation remains unexplained, the label describes that one. */
-    private Optional<BugLabel> label(List<Failure> failures) {
-        List<Failure> violations =
-                failures.stream().filter(failure -> !failure.exceedsLimit()).toList();
+    private Optional<BugLabel> label(List<Failure> violations) {
         List<KnownBug> found = violations.stream()
                 .flatMap(failure -> bugs.behind(failure).stream())
                 .distinct()
@@ -207,8 +221,7 @@ public final class Recognition {
         if (part.isLinearizability()) {
             try {
                 return checkerOf(part)
-                        .map(checker -> new NonlinearizableKeys(
-                                        run, bugs, surroundings, checker, budget, meter, examinedEvidence::add)
+                        .map(checker -> new NonlinearizableKeys(run, bugs, surroundings, checker, budget, meter)
                                 .attribute(part))
                         .orElse(unexplained);
             } catch (BudgetMeter.BudgetExceededException e) {
@@ -259,7 +272,7 @@ public final class Recognition {
                 if (!inTime()) {
                     break;
                 }
-                examinedEvidence.add(evidence);
+
                 Violation violation = surroundings.of(evidence);
                 long count = evidence.details(ProtocolReport.Details.class)
                         .map(ProtocolReport.Details::count)

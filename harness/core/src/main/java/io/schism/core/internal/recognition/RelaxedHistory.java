@@ -1,14 +1,15 @@
 package io.schism.core.internal.recognition;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.check.CombinedChecker;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ record RelaxedHistory(KnownBug bug, RunRecord run, History relaxed) {
     Optional<List<Failure>> attribute(
             CheckResult recorded, Checker checker, Budget budget, Function<RunRecord, List<Failure>> classify) {
         CheckResult weaker = CheckResult.compose("run", List.of(CombinedChecker.checkSafely(checker, relaxed, budget)));
-        if (Assessment.of(weaker).incompleteReason().isPresent()) {
+        if (Judge.gap(Observed.of(weaker)).isPresent()) {
             return Optional.empty();
         }
         List<Failure> failures = new ArrayList<>();
@@ -64,8 +65,10 @@ record RelaxedHistory(KnownBug bug, RunRecord run, History relaxed) {
                 failures.add(all.causedBy(bug.id()).withCount(explained));
             }
         }
-        failures.addAll(classify.apply(new RunRecord(run.info(), relaxed, run.faults(), weaker, List.of(), run.roles())
-                .withEvents(run.events())));
+        // Their evidence has backdated operations, which no report may show as recorded.
+        classify.apply(new RunRecord(run.info(), relaxed, run.faults(), weaker, List.of(), run.roles())
+                        .withEvents(run.events()))
+                .forEach(failure -> failures.add(failure.withEvidence(null)));
         return Optional.of(failures);
     }
 }

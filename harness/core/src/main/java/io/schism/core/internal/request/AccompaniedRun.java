@@ -79,7 +79,7 @@ public final class AccompaniedRun {
                 RunOutcome outcome = run.execute();
                 ended.complete(outcome);
                 started.completeExceptionally(
-                        new EnvironmentException(outcome.result().reason()));
+                        new EnvironmentException(outcome.result().observed().describe()));
             } catch (RuntimeException | Error failure) {
                 ended.completeExceptionally(failure);
                 started.completeExceptionally(failure);

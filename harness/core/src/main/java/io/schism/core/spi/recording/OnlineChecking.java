@@ -10,6 +10,7 @@ import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.event.ResultSource;
 import io.schism.core.spi.engine.Recorder;
+import io.schism.results.spi.result.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class OnlineChecking {
         List<String> violated = new ArrayList<>(check.violatedCheckers());
         alarms(Verdict.INVALID).forEach(alarm -> violated.add(alarm.checker()));
         List<String> failed = new ArrayList<>(check.failedCheckers());
+        events.failure().ifPresent(_ -> failed.add(Problem.Kind.HARNESS.id()));
         alarms(Verdict.UNKNOWN).forEach(alarm -> failed.add(alarm.checker()));
         InterimVerdict now = new InterimVerdict(violated, failed, check.deferredCheckers());
         retention.defer(check.unchecked().deferred());

@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +33,7 @@ public final class ReplicaCheck implements ResultSource {
     private final Supplier<List<Observation>> all;
     private final Budget budget;
     private final boolean mayRestore;
+    private final Consumer<String> onFailure;
     private boolean settled;
     private long nextCheck;
     private volatile Optional<CheckResult> violation = Optional.empty();
@@ -42,8 +44,15 @@ public final class ReplicaCheck implements ResultSource {
      * @param faults supplies the history of the faults so far
      * @param all supplies every status so far
      * @param mayRestore whether a fault may restore a snapshot, which alone can explain different state hashes
+     * @param onFailure receives the reason if the harness cannot make the final comparison
      */
-    public ReplicaCheck(Supplier<History> faults, Supplier<List<Observation>> all, Budget budget, boolean mayRestore) {
+    public ReplicaCheck(
+            Supplier<History> faults,
+            Supplier<List<Observation>> all,
+            Budget budget,
+            boolean mayRestore,
+            Consumer<String> onFailure) {
+        this.onFailure = onFailure;
         this.mayRestore = mayRestore;
         this.faults = faults;
         this.all = all;
@@ -83,9 +92,9 @@ public final class ReplicaCheck implements ResultSource {
                     ? List.of(CombinedChecker.checkSafely(new ReplicaConsistency(all.get()), faults.get(), budget))
                     : List.of();
         } catch (RuntimeException | OutOfMemoryError e) {
-            return List.of(CheckResult.unknown(
-                    "harness",
-                    "the replicas could not be compared: " + Heap.exhaustion(e).orElseGet(e::toString)));
+            onFailure.accept(
+                    "the replicas could not be compared: " + Heap.exhaustion(e).orElseGet(e::toString));
+            return List.of();
         }
     }
 

@@ -169,7 +169,7 @@ public final class RunRecording implements AutoCloseable {
                 Resources.NONE,
                 directory.readEvents(info, result, LogFormat.of(system)),
                 null);
-        return new CheckedRun(run, prefix, Optional.of(system), options.checkers(), options.budget(), false);
+        return new CheckedRun(run, prefix, Optional.of(system), options.checkers(), options.budget());
     }
 
     /** Ends the history, closes all files even if one of them fails, and delivers the remaining events. */

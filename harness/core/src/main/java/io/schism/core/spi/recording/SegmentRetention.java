@@ -4,9 +4,9 @@ import io.schism.api.spi.event.EventStream;
 import io.schism.checkers.Unchecked;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.spi.engine.Segments;
-import io.schism.core.spi.verdict.Announcement;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Announcement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,8 +48,7 @@ final class SegmentRetention implements Segments.Retention {
         }
         if (changed) {
             try {
-                Announcement.write(
-                        directory,
+                directory.writeAnnouncements(
                         checkers.stream().distinct().map(violations::get).toList());
             } catch (RunStoreException e) {
                 events.note(String.valueOf(e.getMessage()));

@@ -25,6 +25,7 @@ import io.schism.core.spi.options.RunFacts;
 import io.schism.core.spi.recording.OnlineChecking;
 import io.schism.core.spi.recording.RunRecording;
 import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.Workload;
@@ -128,7 +129,7 @@ final class ClientLoad {
                             run.configuration().callTimeout())
                     .extendingTimeoutTo(run.configuration().longestCallTimeout())
                     .run(options, run.configuration().readyTimeout());
-            result.unserved().ifPresent(reason -> run.problems().addUnknown("workload", reason));
+            result.unserved().ifPresent(reason -> run.problems().add(Problem.Kind.WORKLOAD, reason));
             trial = Optional.of(result);
         }
     }
@@ -228,11 +229,11 @@ final class ClientLoad {
         try {
             if (workload instanceof StatefulWorkload stateful) {
                 stateful.close();
-                stateful.problem().ifPresent(problem -> run.problems().addUnknown("workload", problem));
+                stateful.problem().ifPresent(problem -> run.problems().add(Problem.Kind.WORKLOAD, problem));
             }
             return Optional.empty();
         } catch (InputException e) {
-            run.problems().addUnknown("workload", String.valueOf(e.getMessage()));
+            run.problems().add(Problem.Kind.WORKLOAD, String.valueOf(e.getMessage()));
             return Optional.of(e);
         }
     }

@@ -5,15 +5,15 @@ import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.system.UserData;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.DaemonThread;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.nemesis.Polling;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.verdict.Decision;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,8 +34,8 @@ final class FailFast {
 
     /** Compares the violations so far with a baseline. */
     public interface Review {
-        /** Returns the decisions on the failures of the named checkers. May be slow, and ends on an interrupt. */
-        List<Decision> decide(List<String> violated);
+        /** Returns the findings of the named checkers. May be slow, and ends on an interrupt. */
+        List<Finding> decide(List<String> violated);
     }
 
     private final boolean enabled;
@@ -49,8 +49,8 @@ final class FailFast {
     private volatile List<String> violated = List.of();
     private volatile @Nullable Thread reviewer;
 
-    /** The latest decisions. Only the reviewing thread uses them. */
-    private List<Decision> reviewed = List.of();
+    /** The latest findings. Only the reviewing thread uses them. */
+    private List<Finding> reviewed = List.of();
 
     FailFast(RunContext run) {
         this.interactive = run.planning().interactive();
@@ -100,7 +100,7 @@ final class FailFast {
                 List<String> checkers = violated;
                 onReview(checkers.isEmpty() ? List.of() : review.decide(checkers));
                 long took = System.nanoTime() - start;
-                boolean suspect = !reviewed.stream().allMatch(Decision::passes);
+                boolean suspect = !reviewed.stream().allMatch(Finding::passes);
                 long pause = Math.max(REVIEW_INTERVAL.toNanos() - took, suspect ? 0 : PAUSE_FACTOR * took);
                 if (!Polling.sleep(Duration.ofNanos(pause))) {
                     return;
@@ -119,22 +119,22 @@ final class FailFast {
      * Ends the workload if two reviews in a row reject the same failure. One is not enough, because the evidence of a
      * known bug, such as an election, may be recorded after the violation.
      */
-    private void onReview(List<Decision> decisions) {
-        for (Decision decision : decisions) {
+    private void onReview(List<Finding> findings) {
+        for (Finding finding : findings) {
             if (!running()) {
                 return;
             }
             boolean repeated = reviewed.stream()
-                    .anyMatch(before -> before.id().equals(decision.id()) && before.passes() == decision.passes());
-            if (decision.passes() && !repeated) {
-                progressLog.accept("the baseline accepts " + decision.id() + "; continuing");
-            } else if (!decision.passes() && repeated) {
+                    .anyMatch(before -> before.id().equals(finding.id()) && before.passes() == finding.passes());
+            if (finding.passes() && !repeated) {
+                progressLog.accept("the baseline accepts " + finding.id() + "; continuing");
+            } else if (!finding.passes() && repeated) {
                 stoppedAfter = progress.inPhase();
                 progressLog.accept(
-                        decision.id() + " (" + decision.failure().name() + "): " + decision.reason() + "; stopping");
+                        finding.id() + " (" + finding.failure().name() + "): " + finding.reason() + "; stopping");
             }
         }
-        reviewed = decisions;
+        reviewed = findings;
     }
 
     private boolean running() {
@@ -169,16 +169,15 @@ final class FailFast {
     }
 
     /**
-     * Returns the result of the run. If the run was stopped for a violation that the final check retracted, a valid
-     * result becomes unknown, because the run did not last as long as requested.
+     * Returns what the run has observed. If it was stopped for a violation that the final check retracted, that is a
+     * problem, because it did not last as long as requested.
      */
-    CheckResult confirm(CheckResult result) {
-        Optional<String> stopped = describe();
-        if (stopped.isEmpty() || result.verdict() != Verdict.VALID) {
-            return result;
-        }
-        List<CheckResult> parts = new ArrayList<>(result.parts());
-        parts.add(0, CheckResult.unknown("stopped", stopped.get() + ", but the final check found no violation"));
-        return CheckResult.compose(result.checker(), parts);
+    Observed confirm(Observed run) {
+        return describe()
+                .filter(_ -> run.checks().verdict() == Verdict.VALID
+                        && run.problems().isEmpty())
+                .map(stopped -> new Problem(Problem.Kind.STOPPED, stopped + ", but the final check found no violation"))
+                .map(problem -> run.withProblems(List.of(problem)))
+                .orElse(run);
     }
 }

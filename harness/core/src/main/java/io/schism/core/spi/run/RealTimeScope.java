@@ -16,9 +16,9 @@ import io.schism.nemesis.spi.run.FaultSource.Missing;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Omission.Cause;
-import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeItem.Kind;
@@ -106,11 +106,12 @@ final class RealTimeScope {
     }
 
     /**
-     * Returns the result of the run with its scope, which may make it unknown.
+     * Returns what the run has observed, with its scope.
      *
      * @param checkers those of the history
      */
-    CheckResult addTo(CheckResult result, List<Checker> checkers) {
+    Observed addTo(Observed run, List<Checker> checkers) {
+        CheckResult result = run.checks();
         List<ScopeItem> all = new ArrayList<>(items);
         all.addAll(configuration.droppedSettings());
         Optional<ProtocolReport> protocol =
@@ -138,6 +139,6 @@ final class RealTimeScope {
                     .forEach(id ->
                             all.add(ScopeItem.checked(Kind.GUARANTEE, id, 0).requested()));
         }
-        return RunScope.add(result, new Scope(all));
+        return run.withScope(new Scope(all));
     }
 }

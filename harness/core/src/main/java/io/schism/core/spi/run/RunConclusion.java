@@ -1,6 +1,8 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.spi.event.RunEvent;
+import io.schism.api.spi.verdict.Judge;
+import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -22,6 +24,8 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.control.Control;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.metrics.Aggregates;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.run.Activity;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
@@ -31,8 +35,7 @@ import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.ClusterLog;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.RunVerdict;
-import io.schism.results.spi.verdict.StorageFailure;
+import io.schism.results.spi.verdict.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,7 +73,8 @@ final class RunConclusion {
                 recording.activity::nemesisHistory,
                 recording.cluster::observations,
                 checking.options().budget(),
-                run.planning().needs().contains(Control.SNAPSHOTS));
+                run.planning().needs().contains(Control.SNAPSHOTS),
+                reason -> run.problems().add(Problem.Kind.HARNESS, reason));
         run.events().subscribe(RunEvent.ReplicaObserved.class, event -> replicas.onNodeStatus(event.observation()));
         checking.combineWith(List.of(
                 run.problems(), // first, because they explain why other results are unknown
@@ -110,11 +114,12 @@ final class RunConclusion {
         replicas.settled();
     }
 
-    /** Returns the combined result of all checkers and sources. Call this once, after the recording has closed. */
-    CheckResult check() {
+    /** Returns what the checkers have found, and the problems. Call this once, after the recording has closed. */
+    Observed check(boolean failedFast) {
         run.progress().enter(Phase.CHECKING);
         run.progressLog().accept("checking " + Formats.count(recording.activity.invocations(), "operation"));
-        return recording.checking.finish();
+        run.events().failure().ifPresent(reason -> run.problems().add(Problem.Kind.HARNESS, reason));
+        return run.problems().observed(recording.checking.finish(), failedFast);
     }
 
     private void collectNotes(CheckResult result) {
@@ -132,27 +137,28 @@ final class RunConclusion {
     }
 
     /** Stores the result at once, so that it remains whatever follows, and then reaches the verdict. */
-    RunOutcome write(CheckResult checked, Baseline baseline, boolean failedFast) {
+    RunOutcome write(Observed checked, Baseline baseline) {
         run.progress().enter(Phase.REPORTING);
         info = info.endedAt(Instant.now());
-        collectNotes(checked);
-        CheckResult result = recorder.writeFailure()
-                .map(problem -> StorageFailure.addTo(checked, problem))
-                .orElse(checked);
+        collectNotes(checked.checks());
+        Observed observed = recorder.writeFailure().map(checked::withUnwritten).orElse(checked);
+        Optional<DatabaseProvider> system = Optional.of(run.configuration().system());
         try {
             directory.writeInfo(info);
-            directory.writeVerdict(RunVerdict.of(result, List.of(), failedFast), notes);
+            directory.writeVerdict(Judge.run(observed, CheckedRun.target(info, system)), notes);
         } catch (RunStoreException e) {
-            result = StorageFailure.addTo(result, String.valueOf(e.getMessage()));
+            observed = observed.withUnwritten(String.valueOf(e.getMessage()));
         }
         OnlineChecking.Options options = recording.checking.options();
         return new CheckedRun(
-                        record(result),
+                        record(observed.checks()),
                         recorder,
-                        Optional.of(run.configuration().system()),
+                        system,
+                        system,
                         options.checkers(),
                         options.budget(),
-                        failedFast)
+                        observed,
+                        Failure::comparison)
                 .conclude(directory, baseline, run.progressLog());
     }
 

@@ -15,24 +15,27 @@ import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.recording.HarnessFailed;
 import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.nemesis.plan.PlannedFault;
-import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.run.NemesisSummary;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.verdict.Assessment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Collects the problems of a run that the history does not show, such as a failed recovery. Not thread-safe.
+ * Collects what the history of a run does not show, such as a failed recovery or an unverified fault. Not thread-safe.
  */
 public final class RunProblems implements ResultSource {
-    private final List<CheckResult> findings = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
+    private final List<CheckResult> checks = new ArrayList<>();
+    private final List<Guarantee> avoided = new ArrayList<>();
     private final Queue<String> notes = new ConcurrentLinkedQueue<>();
     private final Map<Integer, String> familiesById = new ConcurrentHashMap<>();
     private boolean faultRemains;
@@ -53,48 +56,56 @@ public final class RunProblems implements ResultSource {
         return List.copyOf(notes);
     }
 
-    /** Records a problem that prevents a valid verdict. */
-    void addUnknown(String what, String reason) {
-        findings.add(CheckResult.unknown(what, reason));
+    /** Records a problem. It is listed after the earlier ones, and after any check that is undecided so far. */
+    void add(Problem.Kind kind, String reason) {
+        Optional<String> after = checks.reversed().stream()
+                .filter(check -> check.verdict() == Verdict.UNKNOWN)
+                .map(CheckResult::checker)
+                .findFirst();
+        problems.add(new Problem(kind, reason, after));
     }
 
     /**
-     * Records that the cluster did not recover. This finding is listed first, because any problems that the nemesis
+     * Records that the cluster did not recover. This problem is listed first, because any problems that the nemesis
      * reported are its symptoms, unless a fault has remained in effect.
      */
     void notRecovered(String reason) {
-        findings.add(faultRemains ? findings.size() : 0, CheckResult.unknown("recovery", reason));
+        if (faultRemains) {
+            add(Problem.Kind.RECOVERY, reason);
+        } else {
+            problems.addFirst(new Problem(Problem.Kind.RECOVERY, reason));
+        }
     }
 
     /** Records a result that the history alone does not show. */
     void add(CheckResult result) {
-        findings.add(result);
+        checks.add(result);
     }
 
     /**
-     * Records that contact with the environment was lost. This finding is listed first, because it explains any other
+     * Records that contact with the environment was lost. This problem is listed first, because it explains any other
      * problem.
      */
     void environmentLost(String message) {
-        findings.add(0, CheckResult.unknown("environment", message));
+        problems.addFirst(new Problem(Problem.Kind.ENVIRONMENT, message));
     }
 
     /**
-     * Records that the harness could not finish the run. This finding is listed first, because it explains other
+     * Records that the harness could not finish the run. This problem is listed first, because it explains other
      * unknown results.
      */
     void harnessFailed(String reason) {
-        findings.add(0, CheckResult.unknown("harness", reason));
+        problems.addFirst(new Problem(Problem.Kind.HARNESS, reason));
     }
 
     /** Records the end of a workload phase. A phase that ended early makes the verdict unknown. */
     void phaseEnded(PhaseEnd end, RunProgress progress, Duration timeLimit) {
         if (end.reason() == PhaseEnd.Reason.BROKEN) {
-            addUnknown("engine", end.problem().orElse("the workload was aborted"));
+            add(Problem.Kind.ENGINE, end.problem().orElse("the workload was aborted"));
         }
         if (end.reason() == PhaseEnd.Reason.STOPPED && progress.stopped()) {
-            addUnknown(
-                    "stopped",
+            add(
+                    Problem.Kind.STOPPED,
                     progress.phase() == Phase.RUNNING
                             ? "the run was stopped after "
                                     + Formats.duration(progress.stoppedAfter().toNanos()) + " of "
@@ -135,17 +146,17 @@ public final class RunProblems implements ResultSource {
                 summary.unverified(),
                 medians,
                 maxima,
-                summary.problems().stream().map(Problem::message).toList());
+                summary.problems().stream().map(problem -> problem.message()).toList());
         faultRemains = summary.lastingProblem().isPresent();
         boolean sound = summary.hasNoProblems();
         CheckResult result =
                 CheckResult.of("nemesis", sound ? Verdict.VALID : Verdict.UNKNOWN, summary.describe(), details);
-        findings.add(sound ? result : result.withDetails(new Assessment.Obstacles(List.of(obstacle(summary)))));
+        checks.add(sound ? result : result.withDetails(new Assessment.Obstacles(List.of(obstacle(summary)))));
     }
 
     /** Identifies the problem that may have caused the others. */
     private String obstacle(NemesisSummary summary) {
-        Problem problem = summary.lastingProblem().orElse(summary.problems().get(0));
+        var problem = summary.lastingProblem().orElse(summary.problems().get(0));
         String family = familiesById.get(problem.fault());
         return problem.kind().id() + (family == null ? "" : "/" + family);
     }
@@ -164,15 +175,16 @@ public final class RunProblems implements ResultSource {
 
     /** Records the guarantees that the workload leaves out on this server. They do not affect the verdict. */
     void notTested(List<Guarantee> guarantees) {
-        if (!guarantees.isEmpty()) {
-            findings.add(CheckResult.valid(
-                            RunScope.NAME, "the workload left out " + Formats.count(guarantees.size(), "guarantee"))
-                    .withGuarantees(guarantees));
-        }
+        avoided.addAll(guarantees);
+    }
+
+    /** Returns the result of all checkers, which includes the {@link #results}, with what else was recorded. */
+    Observed observed(CheckResult checked, boolean failedFast) {
+        return Observed.of(checked, problems, failedFast).withAvoided(avoided);
     }
 
     @Override
     public List<CheckResult> results() {
-        return List.copyOf(findings);
+        return List.copyOf(checks);
     }
 }

@@ -31,6 +31,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunLock;
@@ -153,12 +154,12 @@ public final class TestRun {
         }
         Optional<InputException> mistake = load.finish();
         sweep.catchUp();
-        CheckResult result = scope.addTo(
-                failFast.confirm(conclusion.check()),
+        Observed observed = scope.addTo(
+                failFast.confirm(conclusion.check(failedFast())),
                 recording.checking.options().checkers());
-        RunOutcome outcome = conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
+        RunOutcome outcome = conclusion.write(configuration().limits().addTo(observed), baseline);
         // A violation comes first, because the state that it left may have made the generator throw.
-        if (mistake.isPresent() && outcome.verdict().verdict() != Verdict.INVALID) {
+        if (mistake.isPresent() && outcome.result().verdict() != Verdict.INVALID) {
             throw mistake.get();
         }
         return outcome;
@@ -185,10 +186,10 @@ public final class TestRun {
             if (!baseline.entries().isEmpty() || configuration().system() instanceof ApplicationProvider) {
                 failFast.reviewWith(violated -> recording
                         .checkSoFar(violated, configuration().system())
-                        .verdict(baseline, problem -> {
+                        .judge(baseline, problem -> {
                             throw new IllegalStateException(problem);
                         })
-                        .decisions());
+                        .findings());
             }
             RunRecovery recovery = new RunRecovery(run, recording, supervisor);
             recovery.watch(run.system(), environment, clients);

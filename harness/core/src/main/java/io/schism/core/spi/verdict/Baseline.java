@@ -1,15 +1,16 @@
 package io.schism.core.spi.verdict;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -68,66 +69,69 @@ public record Baseline(List<KnownBug> entries) {
     }
 
     /**
-     * Returns one decision for each fingerprint among the failures of a run, in order of first occurrence. The
+     * Returns one finding for each fingerprint among the failures of a run, in order of first occurrence. The
      * anomalies that {@linkplain Fingerprint#group follow a divergence} count under its id. Accepting it leaves
-     * them {@linkplain RunVerdict#doubt unchecked}.
+     * them {@linkplain Judge#doubt unchecked}.
      *
      * <p>A shipped entry accepts only the failures of a release. Any other build can have a bug of its own with the
-     * same symptoms, so each guarantee that a known bug seems to have broken there gets a decision of its own.
+     * same symptoms, so each guarantee that a known bug seems to have broken there gets a finding of its own.
      *
-     * @param target the {@linkplain Fingerprint#target name of the target}
+     * @param target whose name is its {@linkplain Fingerprint#target fingerprint}
      * @param release whether the tested build is known to be an unmodified release
      * @param faults the {@linkplain #verifiedLabels labels of the verified faults}
      * @param today the day with which the expiry dates are compared
      */
-    public List<Decision> decide(
-            String target, boolean release, List<String> faults, List<Failure> failures, LocalDate today) {
+    public List<Finding> decide(
+            TestTarget target, boolean release, List<String> faults, List<Failure> failures, LocalDate today) {
         // An old failure must not absorb one that the reference lacks, even if it has the same id or may cause it.
         Map<Status, List<Failure>> examined = failures.stream()
                 .filter(failure -> !failure.unexamined())
                 .collect(Collectors.groupingBy(
                         failure -> StatusRule.of(failure.comparison()), LinkedHashMap::new, Collectors.toList()));
-        List<Decision> decisions = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>();
         for (List<Failure> alike : examined.values()) {
-            Fingerprint.group(target, alike).forEach((id, group) -> {
-                Optional<KnownBug> entry = entryFor(target, id, group).filter(found -> release || !found.builtin());
+            Fingerprint.group(target.name(), alike).forEach((id, group) -> {
+                Optional<KnownBug> entry =
+                        entryFor(target.name(), id, group).filter(found -> release || !found.builtin());
                 if (release || entry.isPresent() || group.get(0).bug().isEmpty()) {
-                    decisions.add(decision(target, id, entry, group, faults, today));
+                    findings.add(decision(target, id, entry, group, faults, today));
                 } else {
-                    decisions.addAll(decideByGuarantee(target, id, group, faults, today));
+                    findings.addAll(decideByGuarantee(target, id, group, faults, today));
                 }
             });
         }
-        // Nothing then shows that the others are new. RunVerdict makes such a run unknown.
-        boolean covered = !decisions.isEmpty() && decisions.stream().allMatch(Decision::passes);
+        // Nothing then shows that the others are new. The Judge makes such a run unknown.
+        boolean covered = !findings.isEmpty() && findings.stream().allMatch(Finding::passes);
         for (Failure rest : failures.stream().filter(Failure::unexamined).toList()) {
             String reason = covered ? "all that were examined are accepted" : "not compared with the known bugs";
-            decisions.add(new Decision(
-                    Fingerprint.of(target, rest),
+            findings.add(Finding.of(
+                    Fingerprint.of(target.name(), rest),
+                    target,
                     StatusRule.of(covered, rest.comparison()),
                     reason,
                     List.of(rest),
                     false));
         }
-        return List.copyOf(decisions);
+        return List.copyOf(findings);
     }
 
     /** Decides the symptoms of a known bug in a build that is no release. A fingerprint covers them as it does any. */
-    private List<Decision> decideByGuarantee(
-            String target, String bug, List<Failure> symptoms, List<String> faults, LocalDate today) {
+    private List<Finding> decideByGuarantee(
+            TestTarget target, String bug, List<Failure> symptoms, List<String> faults, LocalDate today) {
         Map<String, List<Failure>> byGuarantee = symptoms.stream()
                 .collect(Collectors.groupingBy(Fingerprint::guarantee, LinkedHashMap::new, Collectors.toList()));
-        List<Decision> decisions = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>();
         for (List<Failure> group : byGuarantee.values()) {
-            Optional<KnownBug> entry = find(Fingerprint.of(target, group.get(0).causedBy("")));
-            Decision decision = decision(target, bug, entry, group, faults, today);
+            Optional<KnownBug> entry =
+                    find(Fingerprint.of(target.name(), group.get(0).causedBy("")));
+            Finding decision = decision(target, bug, entry, group, faults, today);
             boolean uncompared = group.get(0).comparison() instanceof ReferenceEvidence.NoReference;
-            decisions.add(
+            findings.add(
                     entry.isEmpty() && uncompared && find(bug).isPresent()
                             ? decision.withReason(NO_RELEASE)
                             : decision);
         }
-        return decisions;
+        return findings;
     }
 
     private Optional<KnownBug> entryFor(String target, String id, List<Failure> group) {
@@ -138,8 +142,8 @@ public record Baseline(List<KnownBug> entries) {
                 .findFirst());
     }
 
-    private static Decision decision(
-            String target,
+    private static Finding decision(
+            TestTarget target,
             String id,
             Optional<KnownBug> entry,
             List<Failure> group,
@@ -155,11 +159,11 @@ public record Baseline(List<KnownBug> entries) {
                         .map(bound -> "the baseline accepts this only " + bound)
                         .orElseGet(comparison::describe);
         boolean hasConsequences = group.stream()
-                .anyMatch(failure -> !Fingerprint.of(target, failure).equals(id));
+                .anyMatch(failure -> !Fingerprint.of(target.name(), failure).equals(id));
         List<Failure> worstFirst = group.stream()
                 .sorted(Comparator.comparing(failure -> Harm.of(failure.anomaly())))
                 .toList();
-        return new Decision(id, status, reason, worstFirst, hasConsequences);
+        return Finding.of(id, target, status, reason, worstFirst, hasConsequences);
     }
 
     /** Returns the distinct labels, such as {@code kill@all}, of the faults that were verified to have taken effect. */

@@ -4,6 +4,7 @@ import io.schism.api.spi.application.ApplicationChecker;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.application.UnsyncedFiles;
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
@@ -19,18 +20,20 @@ import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.result.Attribution;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
-import io.schism.results.spi.verdict.RunVerdict;
-import io.schism.results.spi.verdict.StorageFailure;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -40,6 +43,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A run whose checkers have a result: one that has just ended, one that is read from its directory, or the part so far
@@ -51,7 +55,7 @@ import java.util.function.Function;
  * @param suspect the system whose known bugs, and whose library, may explain the violations; empty if none may
  * @param checkers the checkers of the history, which run again to tell known bugs from new ones
  * @param budget limits that search
- * @param failedFast whether {@code --fail-fast} ended the run
+ * @param observed the result of the checkers, as in the record, and what else the run has shown
  * @param comparisons returns the evidence on whether the reference build has a failure too
  */
 public record CheckedRun(
@@ -61,16 +65,15 @@ public record CheckedRun(
         Optional<DatabaseProvider> suspect,
         List<Checker> checkers,
         Budget budget,
-        boolean failedFast,
+        Observed observed,
         Function<Failure, ReferenceEvidence> comparisons) {
-    /** Creates a run that is not compared with a reference build. */
+    /** Creates a run that has only the result of its checkers, and is not compared with a reference build. */
     public CheckedRun(
             RunRecord record,
             HistoryArchive archive,
             Optional<DatabaseProvider> system,
             List<Checker> checkers,
-            Budget budget,
-            boolean failedFast) {
+            Budget budget) {
         this(
                 record,
                 archive,
@@ -78,63 +81,71 @@ public record CheckedRun(
                 system,
                 checkers,
                 budget,
-                failedFast,
-                failure -> new ReferenceEvidence.NoReference());
+                Observed.of(Objects.requireNonNull(record.result(), "the run has not been checked")),
+                Failure::comparison);
     }
 
     /**
-     * Returns the verdict: attributes each violation to a known bug or to none, and applies the baseline.
+     * Returns the result: attributes each violation to a known bug or to none, and applies the baseline.
      *
      * @param onProblem receives the reason if the violations cannot be attributed; they then count as new
      */
-    public RunVerdict verdict(Baseline baseline, Consumer<String> onProblem) {
+    public Result judge(Baseline baseline, Consumer<String> onProblem) {
         ApplicableBugs bugs = ApplicableBugs.NONE;
-        RunVerdict recognized;
+        Recognition.Recognized recognized;
         try {
-            if (suspect.isPresent() && result().verdict() == Verdict.INVALID) {
+            if (suspect.isPresent() && checks().verdict() == Verdict.INVALID) {
                 bugs = ApplicableBugs.of(suspect.get(), record.info(), baseline.entries());
             }
             recognized = Recognition.classify(record, archive, bugs, checkers, budget);
         } catch (RuntimeException | OutOfMemoryError e) {
             onProblem.accept("the run could not be compared with the known bugs: " + describe(e));
-            recognized = RunVerdict.of(result());
+            recognized = new Recognition.Recognized(checks(), Attribution.of(Failure.in(checks())));
         }
 
-        List<Failure> failures = recognized.failures().stream()
+        List<Failure> failures = Stream.concat(
+                        recognized.attribution().failures().stream(), observed.exceededLimits().stream())
                 .map(failure -> failure.withComparison(
                         attributionToLibrary(failure).orElseGet(() -> comparisons.apply(failure))))
                 .toList();
-        TestTarget target = TestTarget.of(Fingerprint.target(record.info(), system), record.info());
-        List<Decision> decisions = baseline.decide(
-                target.name(),
+        List<Finding> findings = baseline.decide(
+                target(record.info(), system),
                 KnownBugs.isRelease(record.info().versions()),
                 Baseline.verifiedLabels(record.faults()),
                 Failure.chronological(failures),
                 LocalDate.now(ZoneId.systemDefault()));
-        CheckResult result = withHidden(recognized.result(), bugs, failures);
-        List<Decision> ordered = WorstFirst.order(withCaveats(decisions, bugs), target, result);
+        CheckResult result = withHidden(recognized.checks(), bugs, failures);
+        List<Finding> ordered = WorstFirst.order(withCaveats(findings, bugs), result);
         CheckResult led =
-                ordered.isEmpty() ? result : WorstFirst.leadWith(ordered.get(0).failure(), result);
+                ordered.isEmpty() ? result : WorstFirst.leadWith(ordered.get(0).lead(), result);
         Optional<Cause> cause = led.equals(result)
-                ? recognized.cause()
+                ? recognized.attribution().cause()
                 : Causes.ofFirst(record.with(led, record.notes()), bugs.system());
-        return new RunVerdict(led, failures, ordered, recognized.label(), cause, failedFast);
+        return Judge.run(
+                observed.withChecks(led).withAvoided(withoutDetected(observed.avoided(), failures)),
+                new Attribution(failures, recognized.attribution().label(), cause),
+                ordered);
+    }
+
+    /** Returns the target of a run, whose name enters the ids of its failures. */
+    public static TestTarget target(RunInfo info, Optional<DatabaseProvider> system) {
+        return TestTarget.of(Fingerprint.target(info, system), info);
     }
 
     /** Says of each accepted bug if it has not been seen in a version as new as the run's. */
-    private List<Decision> withCaveats(List<Decision> decisions, ApplicableBugs bugs) {
+    private List<Finding> withCaveats(List<Finding> findings, ApplicableBugs bugs) {
         String version = record.info().softwareVersion();
-        return decisions.stream()
-                .map(decision -> bugs.behind(decision.failure())
-                        .filter(bug -> decision.passes())
-                        .map(bug -> decision.withReason(bug.withCaveat(decision.reason(), version)))
-                        .orElse(decision))
+        return findings.stream()
+                .map(finding -> bugs.behind(finding.failure())
+                        .filter(bug -> finding.passes())
+                        .map(bug -> finding.withReason(bug.withCaveat(finding.reason(), version)))
+                        .orElse(finding))
                 .toList();
     }
 
     /** Returns a note for each bug that excuses a rule of Raft in a release newer than those in which it was seen. */
     private List<String> caveatsOfExcusedRules() {
-        List<String> excusing = result().parts().stream()
+        List<String> excusing = checks().parts().stream()
                 .flatMap(part -> part.details(ProtocolReport.class).stream())
                 .flatMap(report -> report.findings().stream())
                 .flatMap(finding -> finding.knownBug().stream())
@@ -174,30 +185,20 @@ public record CheckedRun(
                 : Optional.empty();
     }
 
-    /** Returns a result that no longer lists a known bug as not tested if the run has detected it. */
-    private static CheckResult withoutDetected(CheckResult part, List<Failure> failures) {
-        List<Guarantee> guarantees = part.guarantees().stream()
+    /** Returns guarantees that do not list a known bug as not tested if the run has detected it. */
+    private static List<Guarantee> withoutDetected(List<Guarantee> guarantees, List<Failure> failures) {
+        return guarantees.stream()
                 .map(guarantee -> guarantee.skippedThroughout()
                                 && failures.stream()
                                         .anyMatch(failure -> failure.bug().equals(guarantee.id()))
                         ? Guarantee.of(guarantee.id(), 1)
                         : guarantee)
                 .toList();
-        return new CheckResult(
-                part.checker(),
-                part.verdict(),
-                part.reason(),
-                part.details(),
-                part.evidence(),
-                part.parts(),
-                guarantees,
-                part.unchecked());
     }
 
     /** Returns the result with a gap in each check that met a bug whose lasting damage can hide another. */
     private static CheckResult withHidden(CheckResult result, ApplicableBugs bugs, List<Failure> failures) {
         List<CheckResult> parts = result.parts().stream()
-                .map(part -> withoutDetected(part, failures))
                 .map(part -> part.withUnchecked(failures.stream()
                         .filter(failure -> failure.checker().equals(part.checker()))
                         .flatMap(failure -> bugs.behind(failure).stream())
@@ -206,85 +207,72 @@ public record CheckedRun(
                         .distinct()
                         .toList()))
                 .toList();
-        return new CheckResult(
-                result.checker(),
-                result.verdict(),
-                result.reason(),
-                result.details(),
-                result.evidence(),
-                parts,
-                result.guarantees(),
-                result.unchecked());
+        return result.withParts(parts);
     }
 
     /**
-     * Reaches the {@link #verdict}, and writes it and the report. A violation stands even if no file can be
-     * written; a valid run then becomes {@linkplain StorageFailure unknown}.
+     * {@linkplain #judge Judges} the run, and writes its verdict and its report. A violation stands even if no file can be
+     * written; a valid run then becomes unknown.
      *
      * @param progressLog receives one-line progress messages
      */
     public RunOutcome conclude(RunDirectory directory, Baseline baseline, Consumer<String> progressLog) {
         // The comparison reads a long history again, which can take minutes. Let the user start without it.
-        if (record.isExcerpt() && result().verdict() == Verdict.INVALID && writeEarlyReport(directory)) {
+        if (record.isExcerpt() && checks().verdict() == Verdict.INVALID && writeEarlyReport(directory)) {
             progressLog.accept("invalid, see " + directory.reportFile() + "; comparing the violations with known bugs");
         }
         List<String> notes = new ArrayList<>(record.notes());
-        RunVerdict verdict = verdict(baseline, notes::add);
+        Result result = judge(baseline, notes::add);
 
-        verdict.label().map(BugLabel::describe).ifPresent(notes::add);
+        result.attribution().label().map(BugLabel::describe).ifPresent(notes::add);
         if (system.orElse(null) instanceof ApplicationProvider user
-                && !verdict.rejected().isEmpty()) {
-            UnsyncedFiles.hint(user, record.faults(), verdict.rejected().get(0).failure())
+                && !result.rejected().isEmpty()) {
+            UnsyncedFiles.hint(user, record.faults(), result.rejected().get(0).failure())
                     .ifPresent(hint -> notes.add(0, hint));
         }
         notes.addAll(caveatsOfExcusedRules());
-        return store(directory, verdict, notes);
+        return store(directory, result, notes);
     }
 
     /** Writes a verdict and its report. Adds a note if the report cannot be rendered. */
-    RunOutcome store(RunDirectory directory, RunVerdict verdict, List<String> notes) {
-        RunRecord explained = record.withCause(verdict.cause());
-        RunVerdict stored = verdict;
+    RunOutcome store(RunDirectory directory, Result result, List<String> notes) {
+        RunRecord explained = record.withCause(result.attribution().cause());
+        Result stored = result;
         try {
-            directory.writeVerdict(verdict, notes);
-            writeReport(explained.with(verdict.result(), notes), verdict, directory)
+            directory.writeVerdict(result, notes);
+            writeReport(explained.with(result.checks(), notes), result, directory)
                     .ifPresent(problem -> {
                         notes.add("the report could not be written: " + problem);
-                        directory.writeVerdict(verdict, notes);
+                        directory.writeVerdict(result, notes);
                     });
         } catch (RunStoreException e) {
-            stored = new RunVerdict(
-                    StorageFailure.addTo(verdict.result(), String.valueOf(e.getMessage())),
-                    verdict.failures(),
-                    verdict.decisions(),
-                    verdict.label(),
-                    verdict.cause(),
-                    verdict.failedFast());
+            stored = Judge.run(
+                    result.observed().withUnwritten(String.valueOf(e.getMessage())),
+                    result.attribution(),
+                    result.findings());
             try {
                 directory.writeVerdict(stored, notes);
             } catch (RunStoreException again) {
                 // The outcome names the first file that failed.
             }
         }
-        return new RunOutcome(directory.path(), stored, explained.with(stored.result(), notes));
+        return new RunOutcome(directory.path(), stored, explained.with(stored.checks(), notes));
     }
 
     /** Writes the report before the failures are decided, and returns whether that worked. */
     private boolean writeEarlyReport(RunDirectory directory) {
         try {
-            return writeReport(record, RunVerdict.of(result()), directory).isEmpty();
+            return writeReport(record, Judge.run(observed, target(record.info(), system)), directory)
+                    .isEmpty();
         } catch (RunStoreException e) {
             return false; // storing the final report says why
         }
     }
 
-    private static List<Failure.Card> cards(RunRecord run, RunVerdict verdict, RunDirectory directory) {
-        return verdict.decisions().stream()
-                .map(decision -> Report.card(
-                        run,
-                        decision.id(),
-                        decision.failures(),
-                        directory.path().toString()))
+    private static List<Failure.Card> cards(RunRecord run, Result result, RunDirectory directory) {
+        return result.decided().stream()
+                .map(finding -> Report.card(
+                        run, finding.id(), finding.failures(), directory.path().toString()))
                 .toList();
     }
 
@@ -293,15 +281,15 @@ public record CheckedRun(
      *
      * @throws RunStoreException if a file cannot be written
      */
-    private Optional<String> writeReport(RunRecord run, RunVerdict verdict, RunDirectory directory) {
+    private Optional<String> writeReport(RunRecord run, Result result, RunDirectory directory) {
         try {
-            if (!verdict.decisions().isEmpty()) {
-                directory.writeCards(cards(run, verdict, directory));
+            if (!result.decided().isEmpty()) {
+                directory.writeCards(cards(run, result, directory));
             }
             directory.writeReport(Report.html(
-                    run, verdict, directory, system.map(LogFormat::of).orElse(LogFormat.TEXT)));
+                    run, result, directory, system.map(LogFormat::of).orElse(LogFormat.TEXT)));
             Report.picture(run).ifPresent(directory::writePicture);
-            Report.markdown(run, verdict, directory.path()).ifPresent(directory::writeSummary);
+            Report.markdown(run, result, directory.path()).ifPresent(directory::writeSummary);
             return Optional.empty();
         } catch (RunStoreException e) {
             throw e;
@@ -311,8 +299,8 @@ public record CheckedRun(
         }
     }
 
-    private CheckResult result() {
-        return Objects.requireNonNull(record.result(), "the run has not been checked");
+    private CheckResult checks() {
+        return observed.checks();
     }
 
     private static String describe(Throwable failure) {

@@ -2,14 +2,14 @@ package io.schism.core.spi.verdict;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
+import io.schism.results.spi.result.MeasuredLimits;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
-import io.schism.results.spi.verdict.Assessment;
-import io.schism.results.spi.verdict.Failure;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Limits on the quality of service. A run that exceeds one is invalid even without a violation. Immutable.
@@ -35,8 +34,9 @@ public record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional
 
     private static final Pattern PERCENTAGE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?%");
 
-    /** The findings after which a measurement may reflect the harness rather than the system. */
-    private static final Set<String> HARNESS_FAILURES = Set.of("harness", "environment", "engine");
+    /** The problems after which a measurement may reflect the harness rather than the system. */
+    private static final Set<Problem.Kind> HARNESS_FAILURES =
+            Set.of(Problem.Kind.HARNESS, Problem.Kind.ENVIRONMENT, Problem.Kind.ENGINE);
 
     /** Parses a percentage from 0 to 100, such as {@code 0.5%}; empty if the text is not one. */
     public static Optional<Double> percentage(String text) {
@@ -51,47 +51,25 @@ public record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional
         return BigDecimal.valueOf(percent).stripTrailingZeros().toPlainString();
     }
 
-    /**
-     * Adds the result of these limits to the combined result of a run. The run's reason is never replaced: an exceeded
-     * limit is appended to the reason of a run that is otherwise unknown.
-     */
-    public CheckResult addTo(CheckResult run) {
+    /** Returns what a run has observed, with the measurements of these limits. */
+    public Observed addTo(Observed run) {
         if (equals(NONE)) {
             return run;
         }
-        CheckResult limits = check(run);
-        List<CheckResult> parts = new ArrayList<>(run.parts().isEmpty() ? List.of(run) : run.parts());
-        parts.add(limits);
-        String reason = run.reason();
-        if (limits.verdict() != Verdict.VALID && run.verdict() == Verdict.VALID) {
-            reason = limits.reason();
-        } else if (limits.verdict() == Verdict.INVALID && run.verdict() == Verdict.UNKNOWN) {
-            reason += "; " + limits.reason();
+        if (run.problems().stream().map(Problem::kind).anyMatch(HARNESS_FAILURES::contains)) {
+            return run.withLimits(new MeasuredLimits("not checked, because the harness failed", Map.of(), true));
         }
-        return CheckResult.of(run.checker(), run.verdict().and(limits.verdict()), reason, Map.of())
-                .withParts(parts);
-    }
-
-    private CheckResult check(CheckResult run) {
-        if (run.parts().stream()
-                .anyMatch(part -> part.verdict() == Verdict.UNKNOWN && HARNESS_FAILURES.contains(part.checker()))) {
-            return CheckResult.unknown(Assessment.LIMITS, "not checked, because the harness failed");
-        }
-        List<Measurement> measurements = measure(run);
+        List<Measurement> all = measure(run.checks());
         Map<String, String> exceeded = new LinkedHashMap<>();
-        measurements.stream().filter(Measurement::exceeded).forEach(limit -> exceeded.put(limit.id, limit.describe()));
-        if (exceeded.isEmpty()) {
-            return CheckResult.of(
-                    Assessment.LIMITS,
-                    measurements.stream().allMatch(limit -> limit.value.isPresent()) ? Verdict.VALID : Verdict.UNKNOWN,
-                    measurements.stream().map(Measurement::describe).collect(Collectors.joining("; ")),
-                    Map.of());
-        }
-        return CheckResult.of(
-                Assessment.LIMITS,
-                Verdict.INVALID,
-                String.join("; ", exceeded.values()),
-                new Failure.ExceededLimits(exceeded));
+        all.stream().filter(Measurement::exceeded).forEach(limit -> exceeded.put(limit.id, limit.describe()));
+        return run.withLimits(new MeasuredLimits(
+                String.join(
+                        "; ",
+                        exceeded.isEmpty()
+                                ? all.stream().map(Measurement::describe).toList()
+                                : exceeded.values()),
+                exceeded,
+                exceeded.isEmpty() && all.stream().anyMatch(limit -> limit.value.isEmpty())));
     }
 
     /** Returns the limits as items that the user has asked for. One without a measurement has no checked case. */

@@ -6,7 +6,6 @@ import io.schism.results.spi.report.OpeningText;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +20,8 @@ public final class PassedTest {
      *
      * @param tolerated one line for each failure that does not fail the test, such as those of a Raft library
      */
-    public static void print(RunRecord run, RunVerdict verdict, List<String> tolerated, Path directory) {
-        Result result = Result.of(verdict);
+    public static void print(RunRecord run, Result result, List<String> tolerated, Path directory) {
+
         if (run.notes().isEmpty() && tolerated.isEmpty() && result.qualifier().isEmpty()) {
             return;
         }

@@ -1,20 +1,21 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.checkers.CheckResult;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.store.CheckerList;
 import java.nio.file.Path;
 
 /**
  * The outcome of a run. Immutable.
  *
  * @param directory the run directory
- * @param verdict the verdict under the baseline, if there was one
+ * @param result the result under the baseline, if there was one
  * @param record all recorded data of the run
  */
-public record RunOutcome(Path directory, RunVerdict verdict, RunRecord record) {
-    /** Returns the combined result of the checkers, which ignores the baseline. */
-    public CheckResult result() {
-        return verdict.result();
+public record RunOutcome(Path directory, Result result, RunRecord record) {
+    /** Returns the {@link CheckerList} as one result, which ignores the baseline. */
+    public CheckResult combined() {
+        return CheckerList.combined(result);
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -23,15 +24,19 @@ import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.supervisor.IncidentLog;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.metrics.Aggregates;
+import io.schism.results.spi.result.Attribution;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.Activity;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
-import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Announcement;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -62,7 +67,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
         checkers.add(
                 new CoverageChecker(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots()));
         List<CheckResult> findings = directory
-                .readVerdict()
+                .readChecks()
                 .map(stored -> stored.parts().stream()
                         .filter(replaced.negate())
                         .map(this::recheck)
@@ -97,19 +102,29 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
         return RaftTraceReader.checkRun(directory.path(), info.timeFormat()).map(excusable::excuse);
     }
 
-    /**
-     * Returns what the files of an unfinished run show. It is never valid, because it may lack the final reads that
-     * would expose the effects of its last faults.
-     */
-    private List<CheckResult> withoutVerdict() {
+    /** Returns what the run observed, with a result of its {@link #checker} in place of the stored one. */
+    public Observed observed(CheckResult checks) {
+        return directory
+                .readObserved()
+                .map(stored -> stored.withChecks(checks))
+                .orElseGet(() -> Observed.of(checks, List.of(unfinished()), false));
+    }
+
+    /** An unfinished run may lack the final reads that would expose the effects of its last faults. */
+    private Problem unfinished() {
         String openFault = directory.readFaults().stream()
                 .filter(fault -> !fault.verified() || fault.healed() == null)
                 .findFirst()
                 .map(open -> ", and whether " + open.name() + " was injected and healed is unknown")
                 .orElse("");
+        return new Problem(
+                Problem.Kind.HARNESS,
+                "the run did not finish" + openFault + "; the recorded history has no violations");
+    }
+
+    /** Returns what the files of an unfinished run show. */
+    private List<CheckResult> withoutVerdict() {
         List<CheckResult> results = new ArrayList<>();
-        results.add(CheckResult.unknown(
-                "harness", "the run did not finish" + openFault + "; the recorded history has no violations"));
         ProtocolMode mode =
                 info.configuration().get("protocol") instanceof String id ? ProtocolMode.parse(id) : ProtocolMode.AUTO;
         checkTrace().ifPresent(report -> results.add(report.result(mode, info.timeFormat())));
@@ -118,12 +133,13 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
     }
 
     /**
-     * Returns the run with a result of its {@link #checker}. Loads the history or, if that is long, an excerpt.
+     * Returns the run with what it has {@link #observed}. Loads the history or, if that is long, an excerpt.
      *
      * @param checkers those that the result is from
      * @param budget see {@link CheckedRun}
      */
-    public CheckedRun with(CheckResult result, List<Checker> checkers, Budget budget) throws IOException {
+    public CheckedRun with(Observed observed, List<Checker> checkers, Budget budget) throws IOException {
+        CheckResult result = observed.checks();
         HistoryArchive archive;
         History history;
         Activity activity;
@@ -156,7 +172,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                 suspect(),
                 checkers,
                 budget,
-                directory.failedFast(),
+                observed,
                 failure -> comparisonOf(failure, stored));
     }
 
@@ -166,14 +182,23 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
      *
      * @throws IOException if the history cannot be read
      */
-    public void revise(List<Failure> failures, List<Decision> decisions) throws IOException {
-        Optional<CheckResult> result = directory.readVerdict();
-        if (result.isPresent() && !info.inLockStep()) {
-            CheckedRun run = with(result.get(), List.of(), Budget.ofDefaults());
+    public void revise(List<Failure> failures, List<Finding> findings) throws IOException {
+        Optional<Observed> observed = directory.readObserved();
+        if (observed.isPresent() && !info.inLockStep()) {
+            CheckedRun run = with(observed.get(), List.of(), Budget.ofDefaults());
             Optional<Cause> cause = system.flatMap(provider -> Causes.ofFirst(run.record(), KnownBugs.of(provider)));
-            RunVerdict verdict = new RunVerdict(
-                    result.get(), failures, decisions, directory.readBugLabel(), cause, run.failedFast());
-            var _ = run.store(directory, verdict, new ArrayList<>(run.record().notes()));
+            List<Finding> shown = findings.stream()
+                    .map(it -> Finding.of(
+                            it.id(),
+                            it.target(),
+                            it.status(),
+                            it.reason(),
+                            directory.withEvidence(it.failures()),
+                            it.hasConsequences()))
+                    .toList();
+            Result result =
+                    Judge.run(observed.get(), new Attribution(failures, directory.readBugLabel(), cause), shown);
+            var _ = run.store(directory, result, new ArrayList<>(run.record().notes()));
         }
     }
 
@@ -190,7 +215,9 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
 
     /** Describes each violation that was reported during a run that has no verdict, as a clause. */
     public static List<String> announcements(RunDirectory directory) {
-        return Announcement.read(directory).stream().map(Announcement::describe).toList();
+        return directory.readAnnouncements().stream()
+                .map(Announcement::describe)
+                .toList();
     }
 
     /** Returns the notes about the uncaught exceptions and panics in the node logs of a run. */

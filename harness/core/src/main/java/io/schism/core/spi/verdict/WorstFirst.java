@@ -5,8 +5,6 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.results.spi.result.Finding;
-import io.schism.results.spi.result.TestTarget;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import java.util.Comparator;
 import java.util.List;
@@ -14,48 +12,45 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses the violation that leads every output of a run. The cards follow the order of the decisions, and all other
+ * Chooses the violation that leads every output of a run. The cards follow the order of the findings, and all other
  * outputs the order of the result, so both must start with the same violation. Stateless.
  */
 final class WorstFirst {
     private WorstFirst() {}
 
     /**
-     * Orders decisions by {@link Finding#WORST_FIRST}. Among equals, the checker that found one earliest comes first, and
+     * Orders findings by {@link Finding#WORST_FIRST}. Among equals, the checker that found one earliest comes first, and
      * its own order decides the rest.
      *
-     * @param decisions the decisions in chronological order
+     * @param findings in chronological order
      */
-    static List<Decision> order(List<Decision> decisions, TestTarget target, CheckResult result) {
-        record Ranked(Decision decision, Finding finding, int position) {
-            List<Object> source() {
-                return List.of(finding.harm(), finding.lead().checker());
-            }
-        }
+    static List<Finding> order(List<Finding> findings, CheckResult result) {
         List<Evidence> listed = result.allEvidence().toList();
-        List<Ranked> all = decisions.stream()
-                .map(decision -> new Ranked(
-                        decision,
-                        Finding.of(decision, target, Finding.harmOf(decision.failure(), result)),
-                        decision.failure()
-                                .evidenceIn(result)
-                                .map(listed::indexOf)
-                                .orElse(listed.size())))
+        List<List<Object>> sources = findings.stream().map(WorstFirst::source).toList();
+        return findings.stream()
+                .sorted(Finding.WORST_FIRST
+                        .thenComparingInt(finding -> sources.indexOf(source(finding)))
+                        .thenComparingInt(
+                                finding -> Optional.ofNullable(finding.lead().evidence())
+                                        .map(listed::indexOf)
+                                        .orElse(listed.size())))
                 .toList();
-        List<List<Object>> sources = all.stream().map(Ranked::source).toList();
-        return all.stream()
-                .sorted(Comparator.comparing(Ranked::finding, Finding.WORST_FIRST)
-                        .thenComparingInt(each -> sources.indexOf(each.source()))
-                        .thenComparingInt(Ranked::position))
-                .map(Ranked::decision)
-                .toList();
+    }
+
+    private static List<Object> source(Finding finding) {
+        return List.of(finding.harm(), finding.lead().checker());
     }
 
     /** Returns the result of a run with a failure as its first evidence, its first invalid part and its reason. */
     static CheckResult leadWith(Failure lead, CheckResult run) {
-        return lead.evidenceIn(run)
-                .map(evidence -> leadWith(evidence, run))
-                .orElseGet(() -> leadWithPart(lead.checker(), run));
+        Evidence evidence = lead.evidence();
+        return evidence != null
+                ? leadWith(evidence, run)
+                : withParts(
+                        run,
+                        Harm.sortInvalid(
+                                run.parts(),
+                                Comparator.comparing(part -> !part.checker().equals(lead.checker()))));
     }
 
     private static CheckResult leadWith(Evidence lead, CheckResult result) {
@@ -72,14 +67,6 @@ final class WorstFirst {
                 .map(part -> shows(part, lead) ? leadWith(lead, part) : part)
                 .toList();
         return withParts(result, Harm.sortInvalid(parts, Comparator.comparing(part -> !shows(part, lead))));
-    }
-
-    private static CheckResult leadWithPart(String checker, CheckResult run) {
-        return withParts(
-                run,
-                Harm.sortInvalid(
-                        run.parts(),
-                        Comparator.comparing(part -> !part.checker().equals(checker))));
     }
 
     private static boolean shows(CheckResult result, Evidence violation) {

@@ -17,7 +17,7 @@ import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.CoverageSummary;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.run.RunInfo;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -299,7 +299,9 @@ class CoverageCheckerTest {
 
         CheckResult result = new CoverageChecker(alone, faults, roles, snapshots).check(history(), Budget.ofDefaults());
 
-        assertThat(RunScope.of(CheckResult.compose("run", List.of(result))).gaps())
+        assertThat(Observed.of(CheckResult.compose("run", List.of(result)))
+                        .scope()
+                        .gaps())
                 .map(gap -> Coverage.fromKey(gap.id()).orElseThrow())
                 .contains(Coverage.FULL_CLUSTER_STOP)
                 .doesNotContain(Coverage.STALE_LEADER, Coverage.LEADER_CHANGE, Coverage.ISOLATED_NODE_READ);

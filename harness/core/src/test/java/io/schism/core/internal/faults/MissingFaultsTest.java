@@ -27,9 +27,9 @@ import io.schism.nemesis.spi.run.FaultSource.Missing;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.nemesis.spi.run.NemesisSummary.Missed;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.verdict.Assessment;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -205,7 +205,10 @@ class MissingFaultsTest {
 
         problems.faults(new NemesisSummary(1, 0, 0, 0, missed, List.of(), errors, Map.of()));
 
-        assertThat(problems.results()).flatMap(Assessment::obstacles).containsExactly("nemesis/not-injected/kill");
+        assertThat(problems.results())
+                .map(Observed::of)
+                .flatMap(Observed::obstacles)
+                .containsExactly("nemesis/not-injected/kill");
     }
 
     private static RunOptions run() {

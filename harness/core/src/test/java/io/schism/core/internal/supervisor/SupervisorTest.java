@@ -16,7 +16,7 @@ import io.schism.nemesis.Hazard;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.family.Hazards;
-import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.result.Observed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -422,7 +422,7 @@ class SupervisorTest {
                 .undecided("no write", "n2 served no write", "the run was stopped");
 
         assertThat(result().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(Assessment.obstacles(result())).containsExactly("supervisor/no write");
+        assertThat(Observed.of(result()).obstacles()).containsExactly("supervisor/no write");
     }
 
     @Test

@@ -107,7 +107,8 @@ class OnlineCheckingTest {
     }
 
     private static ReplicaCheck alarmFor(long secondHash, boolean mayRestore, long now) {
-        ReplicaCheck alarm = new ReplicaCheck(() -> History.of(List.of()), List::of, Budget.ofDefaults(), mayRestore);
+        ReplicaCheck alarm =
+                new ReplicaCheck(() -> History.of(List.of()), List::of, Budget.ofDefaults(), mayRestore, _ -> {});
         alarm.onNodeStatus(hash("n1", 1, 5, 7));
         alarm.onNodeStatus(hash("n2", 1, 5, secondHash));
         alarm.onNodeStatus(hash("n1", now, 6, 9));

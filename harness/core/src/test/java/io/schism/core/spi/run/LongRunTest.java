@@ -9,12 +9,12 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.core.spi.engine.Recorder;
-import io.schism.core.spi.verdict.Announcement;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
 import io.schism.results.spi.store.HistoryFiles.Segment;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.verdict.Announcement;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +39,7 @@ class LongRunTest {
         RunDirectory directory = RunStore.at(runs).create(ScriptedRun.INFO);
         RunOutcome outcome = record(directory, 4_000_000, 12_000, 6_001);
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(directory.historyFile()).doesNotExist();
         assertThat(directory.history().describeMissing()).isEmpty();
         List<Segment> segments = directory.history().segments();
@@ -57,7 +57,7 @@ class LongRunTest {
         RunDirectory directory = RunStore.at(runs).create(ScriptedRun.INFO);
         RunOutcome outcome = record(directory, 1_000_000, 60_000, -1);
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().activity().invocations()).isEqualTo(60_000);
         assertThat(directory.history().segments().get(0).from()).isPositive();
         assertThat(outcome.record().notes()).anyMatch(note -> note.contains("cannot be checked again"));
@@ -69,10 +69,10 @@ class LongRunTest {
         try (ScriptedRun run = new ScriptedRun(directory, CHECKERS, Long.MAX_VALUE, () -> 7)) {
             run.recorder().record(0, Type.INVOKE, "read", 0L, null, null);
             run.recorder().record(0, Type.OK, "read", 0L, -1L, null);
-            while (Announcement.read(directory).isEmpty()) {
+            while (directory.readAnnouncements().isEmpty()) {
                 assertThat(Polling.sleep(Duration.ofMillis(10))).isTrue();
             }
-            assertThat(Announcement.read(directory)).containsExactly(new Announcement("linearizable", 7, 2));
+            assertThat(directory.readAnnouncements()).containsExactly(new Announcement("linearizable", 7, 2));
 
             run.conclude();
         }

@@ -111,7 +111,7 @@ class OperationTrialIT {
             default -> register(operation, arguments);
         });
 
-        assertThat(outcome.result().find("workload")).isEmpty();
+        assertThat(outcome.combined().find("workload")).isEmpty();
         assertThat(outcome.record().history().operations()).anyMatch(call -> call.type() == Operation.Type.OK);
     }
 
@@ -127,7 +127,7 @@ class OperationTrialIT {
             return register(operation, arguments);
         });
 
-        assertThat(outcome.verdict().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().history().operations())
                 .noneMatch(call -> String.valueOf(call.error()).contains("starting"));
     }
@@ -164,7 +164,7 @@ class OperationTrialIT {
             return sum;
         };
 
-        assertThat(run("counter", counter).verdict().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(run("counter", counter).result().verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test
@@ -176,12 +176,12 @@ class OperationTrialIT {
                 (node, operation, arguments) ->
                         operation.equals("read") && first.getAndSet(false) ? 99 : register(operation, arguments));
 
-        assertThat(outcome.verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);
     }
 
     private static void assertUnserved(RunOutcome outcome) {
-        assertThat(outcome.verdict().verdict()).isNotEqualTo(Verdict.VALID);
-        assertThat(outcome.result().find("workload").orElseThrow().reason()).contains("no node served");
+        assertThat(outcome.result().verdict()).isNotEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().find("workload").orElseThrow().reason()).contains("no node served");
     }
 
     private Adapter failing(String failing, Exception error) {

@@ -3,6 +3,7 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.Environment;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
@@ -33,11 +34,12 @@ import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.result.CheckKind;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.ScopeHint;
 import io.schism.results.spi.result.ScopeText;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.verdict.Assessment;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,10 +65,10 @@ class RealTimeScopeTest {
 
     @Test
     void rulesOutNothingOnACapableMachine() {
-        CheckResult result = conclude(run(), CHECKED.result(ProtocolMode.AUTO));
+        Result result = conclude(run(), CHECKED.result(ProtocolMode.AUTO));
 
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(RunScope.of(result).ruledOut()).isEmpty();
+        assertThat(result.scope().ruledOut()).isEmpty();
     }
 
     @Test
@@ -74,12 +76,10 @@ class RealTimeScopeTest {
         noDisks = Optional.of("no FUSE");
         noMessages = Optional.of("encrypted");
 
-        CheckResult result =
-                conclude(run(), ProtocolReport.notChecked("encrypted").result(ProtocolMode.AUTO));
+        Result result = conclude(run(), ProtocolReport.notChecked("encrypted").result(ProtocolMode.AUTO));
 
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(ScopeText.without(RunScope.of(result)))
-                .isEqualTo("without disk faults, message faults and Raft's rules");
+        assertThat(ScopeText.without(result.scope())).isEqualTo("without disk faults, message faults and Raft's rules");
     }
 
     @Test
@@ -87,18 +87,20 @@ class RealTimeScopeTest {
         noDisks = Optional.of("no FUSE");
         noMessages = Optional.of("not decoded");
 
-        CheckResult result = conclude(run().faults("none").with(TestKey.PROTOCOL, "off"), calls(100, 0, 0, 0));
+        Result result = conclude(run().faults("none").with(TestKey.PROTOCOL, "off"), calls(100, 0, 0, 0));
 
-        assertThat(RunScope.of(result).ruledOut()).isEmpty();
-        assertThat(String.join("; ", ScopeText.gaps(RunScope.of(result)))).contains("disk faults", "Raft's rules");
+        assertThat(result.scope().ruledOut()).isEmpty();
+        assertThat(String.join("; ", ScopeText.gaps(result.scope()))).contains("disk faults", "Raft's rules");
     }
 
     @Test
     void doesNotCountACheckOfRaftsRulesThatBrokeOff() {
         CheckResult protocol = CHECKED.withGap("the buffer was full").result(ProtocolMode.AUTO);
 
-        assertThat(RunScope.of(conclude(run(), protocol)).ruledOut()).containsExactly(CheckKind.RAFT_RULES);
-        assertThat(RunScope.of(CheckResult.compose("run", List.of(protocol))).ruledOut())
+        assertThat(conclude(run(), protocol).scope().ruledOut()).containsExactly(CheckKind.RAFT_RULES);
+        assertThat(Observed.of(CheckResult.compose("run", List.of(protocol)))
+                        .scope()
+                        .ruledOut())
                 .containsExactly(CheckKind.RAFT_RULES);
     }
 
@@ -113,7 +115,7 @@ class RealTimeScopeTest {
         "5000, 0, 50000, 0.5,"
     })
     void needsEnoughWork(long ok, long failed, long indeterminate, double errorsWithoutFault, String advice) {
-        CheckResult result = conclude(run(), calls(ok, failed, indeterminate, errorsWithoutFault));
+        Result result = conclude(run(), calls(ok, failed, indeterminate, errorsWithoutFault));
 
         assertThat(result.verdict()).isEqualTo(advice == null ? Verdict.VALID : Verdict.UNKNOWN);
         assertThat(result.reason()).contains(advice == null ? "" : advice);
@@ -141,21 +143,21 @@ class RealTimeScopeTest {
     void needsANamedFaultEvenIfOthersOfItsFamilyWereExercised() {
         missing = Optional.of(new Missing.Named("kill", "never injected: no luck"));
 
-        CheckResult result = conclude(run(), calls(100, 0, 0, 0));
+        Result result = conclude(run(), calls(100, 0, 0, 0));
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).isEqualTo("not checked: fault kill (never injected: no luck)");
-        assertThat(Assessment.obstacles(result)).containsExactly("scope/kill");
+        assertThat(result.observed().obstacles()).containsExactly("scope/kill");
     }
 
     @Test
     void needsOneOfTheOptionalFaults() {
         missing = Optional.of(Missing.anyFault("no luck"));
 
-        CheckResult result = conclude(run(), calls(100, 0, 0, 0));
+        Result result = conclude(run(), calls(100, 0, 0, 0));
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(Assessment.obstacles(result)).containsExactly("scope/too-few-faults");
+        assertThat(result.observed().obstacles()).containsExactly("scope/too-few-faults");
     }
 
     @ParameterizedTest
@@ -168,7 +170,7 @@ class RealTimeScopeTest {
         checkers = List.of((Checker) Proxy.newProxyInstance(
                 Checker.class.getClassLoader(), new Class<?>[] {Checker.class}, (proxy, method, none) -> "leases"));
 
-        CheckResult result = conclude(run(), leases);
+        Result result = conclude(run(), leases);
 
         assertThat(result.verdict()).isEqualTo(verdict);
         assertThat(result.reason()).contains(checked == 0 ? "every case was excused by clock-skew" : "fine");
@@ -208,7 +210,7 @@ class RealTimeScopeTest {
 
     private String hint(CheckResult part) {
         return ScopeHint.of(
-                        RunScope.of(conclude(run(), part)),
+                        conclude(run(), part).scope(),
                         ScriptedRun.INFO.repeatedBy(List.of("schism", "test"), Map.of()),
                         List.of())
                 .orElse("");
@@ -223,7 +225,7 @@ class RealTimeScopeTest {
     }
 
     /** Returns the result of a run with one verified fault. */
-    private CheckResult conclude(RunOptions options, CheckResult part) {
+    private Result conclude(RunOptions options, CheckResult part) {
         RunConfiguration configuration = options.build();
         Environment environment = answering(Environment.class, Optional.of(answering(DiskControl.class, noDisks)));
         RealTimeScope scope = new RealTimeScope(configuration);
@@ -231,7 +233,8 @@ class RealTimeScopeTest {
         PlannedFault planned = new PlannedFault(1, Duration.ZERO, Duration.ZERO, fault, "one", 1, Map.of());
         scope.healed(new NemesisSummary(1, 1, 1, 1, List.of(), List.of(planned), List.of(), Map.of()), true);
         missing.ifPresent(scope::missed);
-        return scope.addTo(CheckResult.compose("run", part.parts().isEmpty() ? List.of(part) : part.parts()), checkers);
+        CheckResult checks = CheckResult.compose("run", part.parts().isEmpty() ? List.of(part) : part.parts());
+        return Judge.run(scope.addTo(Observed.of(checks), checkers), TestTarget.ofHistory("history.jsonl"));
     }
 
     private Controls controls() {

@@ -26,7 +26,7 @@ class RunConclusionTest {
             run.events.publish(hash("n2", secondHash));
             Files.delete(directory.replicasFile());
             run.compareReplicas();
-            result = run.conclude().result();
+            result = run.conclude().combined();
         }
 
         assertThat(result.parts()).map(CheckResult::checker).contains("replica-consistency");

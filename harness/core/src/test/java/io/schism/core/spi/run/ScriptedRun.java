@@ -78,7 +78,7 @@ public final class ScriptedRun implements AutoCloseable {
     RunOutcome conclude() {
         close();
 
-        return conclusion.write(conclusion.check(), Baseline.EMPTY, false);
+        return conclusion.write(conclusion.check(false), Baseline.EMPTY);
     }
 
     @Override

@@ -47,7 +47,7 @@ class SlowProductIT {
 
         RunOutcome outcome = execute(options(product).faults("none").timeLimit(ofSeconds(5)));
 
-        assertThat(outcome.verdict().verdict()).as(outcome.verdict().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         TestSpec stored =
                 RunStore.at(runs).runs().get(0).readInfo().orElseThrow().test();
         assertThat(stored.get(TestKey.CALL_TIMEOUT))
@@ -67,7 +67,7 @@ class SlowProductIT {
                 .with(TestKey.MAX_OUTAGE, ofSeconds(5))
                 .timeLimit(ofSeconds(40)));
 
-        assertThat(outcome.verdict().verdict()).as(outcome.verdict().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().faults()).filteredOn(FaultPeriod::verified).hasSizeGreaterThan(1);
         assertThat(product.killedWhileStarting).isFalse();
     }
@@ -98,8 +98,8 @@ class SlowProductIT {
                 .timeLimit(ofSeconds(50)));
 
         assertThat(progress).anyMatch(line -> line.contains("--time-scale is 2"));
-        assertThat(outcome.verdict().verdict()).as(outcome.verdict().reason()).isEqualTo(Verdict.INVALID);
-        assertThat(outcome.verdict().reason()).contains("did not become ready");
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.result().reason()).contains("did not become ready");
     }
 
     private RunOptions options(Product product) {

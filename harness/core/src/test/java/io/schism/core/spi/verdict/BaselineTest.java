@@ -3,14 +3,17 @@ package io.schism.core.spi.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.result.Attribution;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -40,11 +43,11 @@ class BaselineTest {
         String id = Fingerprint.of("etcd", diverged);
         Baseline baseline = new Baseline(List.of(KnownBug.of(id, "reported")));
 
-        assertThat(Baseline.EMPTY.decide("etcd", true, List.of(), List.of(lost, diverged), DAY))
-                .extracting(Decision::id)
+        assertThat(Baseline.EMPTY.decide(TestTarget.ofHistory("etcd"), true, List.of(), List.of(lost, diverged), DAY))
+                .extracting(Finding::id)
                 .containsExactly(id);
-        assertThat(baseline.decide("etcd", true, List.of(), List.of(lost, diverged), DAY))
-                .extracting(Decision::id, Decision::passes)
+        assertThat(baseline.decide(TestTarget.ofHistory("etcd"), true, List.of(), List.of(lost, diverged), DAY))
+                .extracting(Finding::id, Finding::passes)
                 .containsExactly(tuple(id, true));
         assertThat(verdict(baseline, diverged)).isEqualTo(Verdict.VALID);
         assertThat(verdict(baseline, diverged, lost)).isEqualTo(Verdict.UNKNOWN);
@@ -61,19 +64,20 @@ class BaselineTest {
         String former = Fingerprint.of("store 1.0 password=Bq4-first url=db://me:Bq4-second@host, local", lost);
         Baseline baseline = new Baseline(List.of(KnownBug.of(former, "reported")));
 
-        assertThat(baseline.decide(target, true, List.of(), List.of(lost), DAY))
-                .extracting(Decision::id, Decision::passes)
+        assertThat(baseline.decide(TestTarget.ofHistory(target), true, List.of(), List.of(lost), DAY))
+                .extracting(Finding::id, Finding::passes)
                 .containsExactly(
                         tuple(Fingerprint.of("store 1.0 password=*** url=db://me:***@host, local", lost), true));
-        assertThat(baseline.decide("store 1.0 password=***, local", true, List.of(), List.of(lost), DAY))
-                .noneMatch(Decision::passes);
+        assertThat(baseline.decide(
+                        TestTarget.ofHistory("store 1.0 password=***, local"), true, List.of(), List.of(lost), DAY))
+                .noneMatch(Finding::passes);
     }
 
     private static Verdict verdict(Baseline baseline, Failure... failures) {
-        return RunVerdict.of(
-                        CheckResult.of("replay", Verdict.INVALID, "scripted", Map.of()),
-                        baseline.decide("etcd", true, List.of(), List.of(failures), DAY),
-                        false)
+        return Judge.run(
+                        Observed.of(CheckResult.of("replay", Verdict.INVALID, "scripted", Map.of())),
+                        Attribution.of(List.of(failures)),
+                        baseline.decide(TestTarget.ofHistory("etcd"), true, List.of(), List.of(failures), DAY))
                 .verdict();
     }
 

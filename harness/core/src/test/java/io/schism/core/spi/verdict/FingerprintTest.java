@@ -53,7 +53,8 @@ class FingerprintTest {
                 List.of("n2"),
                 7L,
                 false,
-                new ReferenceEvidence.NoReference());
+                new ReferenceEvidence.NoReference(),
+                null);
         Failure stored = Json.read(Json.line(failure), Failure.class).orElseThrow();
 
         assertThat(stored).isEqualTo(failure);

@@ -35,9 +35,9 @@ class FullDiskTest {
     void aViolationKeepsItsVerdictAndItsSummary(String file) throws IOException {
         RunOutcome outcome = conclude(CheckResult.invalid("set", "3 was lost", Map.of(), List.of()), file);
 
-        String summary = ConsoleSummary.of(outcome.record(), outcome.verdict(), "r", false);
+        String summary = ConsoleSummary.of(outcome.record(), outcome.result(), "r", false);
 
-        assertThat(outcome.verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(summary.replaceAll("\\s+", " "))
                 .startsWith("INVALID")
                 .contains("3 was lost", "cannot write " + outcome.directory().resolve(file))
@@ -50,11 +50,10 @@ class FullDiskTest {
     void aValidRunBecomesUnknown(String file) throws IOException {
         RunOutcome outcome = conclude(CheckResult.valid("set", "fine"), file);
 
-        assertThat(outcome.verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(outcome.verdict().reason())
+        assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(outcome.result().reason())
                 .contains("cannot write " + outcome.directory().resolve(file));
-        assertThat(RunStore.open(outcome.directory()).readVerdict().map(CheckResult::verdict))
-                .contains(Verdict.UNKNOWN);
+        assertThat(RunStore.open(outcome.directory()).readStatus()).contains("unknown");
     }
 
     /** Concludes a run whose first attempt to write a file finds no space. */
@@ -81,8 +80,7 @@ class FullDiskTest {
                         HistoryArchive.of(history),
                         Optional.empty(),
                         List.of(),
-                        Budget.ofDefaults(),
-                        false)
+                        Budget.ofDefaults())
                 .conclude(directory, Baseline.EMPTY, line -> {});
     }
 }

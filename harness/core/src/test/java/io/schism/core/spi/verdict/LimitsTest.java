@@ -2,12 +2,16 @@ package io.schism.core.spi.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.time.Duration;
@@ -20,23 +24,23 @@ import org.junit.jupiter.api.Test;
 class LimitsTest {
     private static final Limits LIMITS =
             new Limits(Optional.of(Duration.ofSeconds(2)), Optional.of(Duration.ofSeconds(5)), Optional.of(0.5));
-    private static final CheckResult NOT_RECOVERED = CheckResult.unknown("recovery", "the cluster did not recover");
+    private static final Problem NOT_RECOVERED = new Problem(Problem.Kind.RECOVERY, "the cluster did not recover");
 
     @Test
     void passesAtExactlyTheLimits() {
-        CheckResult result = LIMITS.addTo(run(2000, 5000, 0.005));
+        Result result = judge(run(2000, 5000, 0.005));
 
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(Failure.in(result)).isEmpty();
+        assertThat(result.observed().failures()).isEmpty();
     }
 
     @Test
     void reportsEveryExceededLimitWithoutBlamingSafety() {
-        CheckResult result = LIMITS.addTo(run(2001, 5001, 0.0123));
+        Result result = judge(run(2001, 5001, 0.0123));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason()).endsWith("the error rate outside faults was 1.23 %, over the limit of 0.5 %");
-        assertThat(Failure.in(result))
+        assertThat(result.observed().failures())
                 .extracting(found -> found.anomaly().id())
                 .containsExactly("p99", "outage", "errors");
         assertThat(verdicts(result)).containsExactly("valid", "invalid", "valid");
@@ -44,7 +48,7 @@ class LimitsTest {
 
     @Test
     void keepsTheReasonOfAnIncompleteRun() {
-        CheckResult result = LIMITS.addTo(run(3000, 0, 0, NOT_RECOVERED));
+        Result result = judge(run(3000, 0, 0), NOT_RECOVERED);
 
         assertThat(result.reason()).startsWith("recovery: the cluster did not recover; p99 latency was ");
         assertThat(verdicts(result)).containsExactly("unknown", "invalid", "unknown");
@@ -54,16 +58,16 @@ class LimitsTest {
     void keepsAllThreeResultsApart() {
         CheckResult lost = CheckResult.invalid("set", "Lost write.", Map.of(), List.of());
 
-        CheckResult result = LIMITS.addTo(run(3000, 0, 0, NOT_RECOVERED, lost));
+        Result result = judge(run(3000, 0, 0, lost), NOT_RECOVERED);
 
         assertThat(result.reason()).isEqualTo("Lost write.");
         assertThat(verdicts(result)).containsExactly("invalid", "invalid", "unknown");
-        assertThat(Failure.in(result)).extracting(Failure::checker).containsExactly("set", "limits");
+        assertThat(result.observed().failures()).extracting(Failure::checker).containsExactly("set", "limits");
     }
 
     @Test
     void doesNotBlameTheSystemAfterAHarnessFailure() {
-        CheckResult result = LIMITS.addTo(run(3000, 0, 0, CheckResult.unknown("harness", "the proxy died")));
+        Result result = judge(run(3000, 0, 0), new Problem(Problem.Kind.HARNESS, "the proxy died"));
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).isEqualTo("harness: the proxy died");
@@ -73,18 +77,21 @@ class LimitsTest {
     void isUnknownIfALimitWasNotMeasured() {
         CheckResult unmeasured = CheckResult.compose("run", List.of(CheckResult.valid("linearizable", "fine")));
 
-        CheckResult result = LIMITS.addTo(RunScope.add(unmeasured, LIMITS.scope(unmeasured)));
+        Result result = judge(unmeasured);
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).startsWith("not checked: limit max-p99");
-        assertThat(Assessment.of(result).limits().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.assessment().limits().verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(LIMITS.scope(run(1, 1, 0)).gaps()).isEmpty();
     }
 
-    private static List<String> verdicts(CheckResult result) {
-        return Assessment.of(result).rows().stream()
-                .map(Assessment.Row::verdict)
-                .toList();
+    private static Result judge(CheckResult checks, Problem... problems) {
+        Observed run = Observed.of(checks, List.of(problems), false).withScope(LIMITS.scope(checks));
+        return Judge.run(LIMITS.addTo(run), TestTarget.ofHistory("history.jsonl"));
+    }
+
+    private static List<String> verdicts(Result result) {
+        return result.assessment().rows().stream().map(Assessment.Row::verdict).toList();
     }
 
     private static CheckResult run(double p99Ms, double outageMs, double errors, CheckResult... others) {

@@ -16,12 +16,12 @@ import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.spi.set.SetFull;
 import io.schism.results.spi.cluster.ViolationCalls;
 import io.schism.results.spi.report.ConsoleSummary;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Decision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class WorstFirstTest {
     void leadsWithTheLostElementAlthoughMilderViolationsCameEarlier() throws IOException {
         RunOutcome outcome = brokenSet(Baseline.EMPTY);
 
-        assertThat(outcome.verdict().decisions())
+        assertThat(outcome.result().decided())
                 .extracting(decision -> decision.failure().anomaly().id())
                 .containsExactly("lost", "duplicated", "stale", "crash", "ack-synced");
         assertAllLeadWith(outcome, "Lost element: ");
@@ -55,7 +55,7 @@ class WorstFirstTest {
 
     @Test
     void leadsWithTheWorstViolationThatTheBaselineDoesNotAccept() throws IOException {
-        Decision lost = brokenSet(Baseline.EMPTY).verdict().decisions().get(0);
+        Finding lost = brokenSet(Baseline.EMPTY).result().decided().get(0);
         operations.clear();
 
         RunOutcome outcome = brokenSet(new Baseline(List.of(KnownBug.of(lost.id(), "a test"))));
@@ -76,7 +76,7 @@ class WorstFirstTest {
         RunOutcome outcome = conclude(Linearizable.of(Models.named("cas-register")), List.of(), Baseline.EMPTY);
 
         assertAllLeadWith(outcome, "Not linearizable: ");
-        assertThat(outcome.verdict().reason()).contains("k2");
+        assertThat(outcome.result().reason()).contains("k2");
     }
 
     private RunOutcome brokenSet(Baseline baseline) {
@@ -127,8 +127,7 @@ class WorstFirstTest {
                         HistoryArchive.of(history),
                         Optional.empty(),
                         List.of(checker),
-                        Budget.ofDefaults(),
-                        false)
+                        Budget.ofDefaults())
                 .conclude(directory, baseline, line -> {});
     }
 
@@ -138,7 +137,7 @@ class WorstFirstTest {
         String banner = report.substring(report.indexOf("<header class=\"verdict"), report.indexOf("</header>"));
 
         assertThat(lead).startsWith(start);
-        assertThat(outcome.verdict().reason()).startsWith(lead);
+        assertThat(outcome.result().reason()).startsWith(lead);
         assertThat(Files.readString(outcome.directory().resolve("verdict.json")).lines())
                 .element(2)
                 .asString()
@@ -147,8 +146,8 @@ class WorstFirstTest {
         assertThat(ViolationCalls.of(outcome.record()).orElseThrow().evidence().message())
                 .isEqualTo(lead);
         for (String summary : List.of(
-                ConsoleSummary.of(outcome.record(), outcome.verdict(), "run", false),
-                ConsoleSummary.ofFailure(outcome.record(), outcome.verdict(), "run"))) {
+                ConsoleSummary.of(outcome.record(), outcome.result(), "run", false),
+                ConsoleSummary.ofFailure(outcome.record(), outcome.result(), "run"))) {
             assertThat(summary.substring(summary.indexOf('\n')).strip().replaceAll("\\s+", " "))
                     .startsWith(lead);
         }

@@ -3,6 +3,7 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.catalog.Models;
@@ -20,6 +21,8 @@ import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.Resources;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
@@ -27,7 +30,6 @@ import io.schism.results.spi.run.Traffic;
 import io.schism.results.spi.run.Traffic.Message;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -81,7 +83,12 @@ class ClusterDiagramIT {
     @Test
     void showsLeadersAtTimeOfViolation() throws Exception {
         Requires.program("chromium", "chromium");
-        Path page = Files.writeString(directory.resolve("report.html"), Report.html(staleRead(), "runs/x"));
+        Path page = Files.writeString(
+                directory.resolve("report.html"),
+                Report.html(
+                        staleRead(),
+                        Judge.run(Observed.of(staleRead().result()), TestTarget.ofHistory("history.jsonl")),
+                        "runs/x"));
         try (Browser browser = new Browser()) {
             for (int width : new int[] {400, 1280, 2560}) {
                 for (boolean dark : new boolean[] {false, true}) {
@@ -137,7 +144,11 @@ class ClusterDiagramIT {
             Path logs = Files.createDirectories(stored.path().resolve("nodes").resolve(node));
             Files.writeString(logs.resolve("output.log"), log);
         }
-        stored.writeReport(Report.html(run, RunVerdict.of(run.result()), stored, LogFormat.TEXT));
+        stored.writeReport(Report.html(
+                run,
+                Judge.run(Observed.of(run.result()), TestTarget.ofHistory("history.jsonl")),
+                stored,
+                LogFormat.TEXT));
         try (Browser browser = new Browser()) {
             for (int width : new int[] {400, 1400}) {
                 browser.setViewport(width, false);

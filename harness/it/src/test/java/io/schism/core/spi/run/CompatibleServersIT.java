@@ -70,7 +70,7 @@ class CompatibleServersIT {
     void clientsReachEtcdThroughTheProxy() {
         RunOutcome outcome = WholeRun.of(proxy(2).workload("register"));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.directory().resolve("nodes/n1/grpc-proxy.log"))
                 .content(StandardCharsets.UTF_8)
                 .contains("gRPC proxy");
@@ -78,7 +78,7 @@ class CompatibleServersIT {
 
     @Test
     void listsWhatTheProxyDoesNotImplement() {
-        assertThat(WholeRun.of(proxy(1).workload("kubernetes")).result().notTested())
+        assertThat(WholeRun.of(proxy(1).workload("kubernetes")).combined().notTested())
                 .contains("streamed-ranges", "watch-progress-requests");
     }
 
@@ -87,7 +87,7 @@ class CompatibleServersIT {
         RunOutcome outcome = assertDetects("kine-lost-put", kine(5), 10);
 
         assertThat(String.join("\n", outcome.record().notes())).contains("leases, locks", "delete is not implemented");
-        assertThat(outcome.result().notTested()).contains("serializable-reads", "key-versions");
+        assertThat(outcome.combined().notTested()).contains("serializable-reads", "key-versions");
         assertThat(Aggregates.of(outcome.record()).metrics().all().preconditionFailed())
                 .isLessThanOrEqualTo(outcome.record().history().operations().stream()
                         .filter(each -> each.type() == Operation.Type.FAIL && !each.unsupported())
@@ -106,15 +106,15 @@ class CompatibleServersIT {
 
         RunOutcome outcome = WholeRun.of(options("etcd-api", 2).settings(Map.of("command", command)));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().notes()).noneMatch(note -> note.startsWith("not tested"));
-        assertThat(outcome.result().find("scope").orElseThrow().guarantees()).isEmpty();
+        assertThat(outcome.combined().find("scope").orElseThrow().guarantees()).isEmpty();
     }
 
     @Test
     @Tag("soak")
     void detectsTheBacklogThatTheProxySkips() {
-        Predicate<RunOutcome> missedEvents = run -> run.result()
+        Predicate<RunOutcome> missedEvents = run -> run.combined()
                 .allEvidence()
                 .map(Evidence::anomaly)
                 .anyMatch(Set.of(Anomaly.MISSED_EVENTS, Anomaly.WATCHES_DIVERGED)::contains);

@@ -66,7 +66,7 @@ class CrashIT {
         RunOutcome outcome = run.execute();
 
         assertThat(run.failedFast()).isTrue();
-        assertThat(Failure.in(outcome.result()))
+        assertThat(Failure.in(outcome.combined()))
                 .extracting(found -> found.anomaly().id())
                 .containsExactly(anomaly);
         assertThat(outcome.directory().resolve("verdict.json"))

@@ -59,7 +59,7 @@ final class DiskFaultsIT {
 
         RunOutcome outcome = WholeRun.of(withDiskFaults(system, workload).environment(environment));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         List<String> faults = Files.readAllLines(outcome.directory().resolve("faults.jsonl"));
         for (int id = 1; id <= 5; id++) {
             String start = "{\"id\":" + id + ",\"event\":\"evidence\"";
@@ -111,7 +111,7 @@ final class DiskFaultsIT {
         assertThat(part(outcome, "nemesis").verdict())
                 .as(part(outcome, "nemesis").reason())
                 .isEqualTo(Verdict.VALID);
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.UNKNOWN);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isNotEqualTo(Verdict.UNKNOWN);
         assertThat(Files.readAllLines(outcome.directory().resolve("faults.jsonl")))
                 .filteredOn(line -> line.contains("\"event\":\"evidence\""))
                 .isNotEmpty()
@@ -120,7 +120,7 @@ final class DiskFaultsIT {
     }
 
     private static CheckResult part(RunOutcome outcome, String checker) {
-        return outcome.result().parts().stream()
+        return outcome.combined().parts().stream()
                 .filter(part -> part.checker().equals(checker))
                 .findFirst()
                 .orElseThrow();

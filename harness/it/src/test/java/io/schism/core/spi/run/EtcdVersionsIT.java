@@ -64,7 +64,7 @@ class EtcdVersionsIT {
             outcome = run(version, other, plan, timeLimit); // a busy machine may fail to verify a fault in time
         }
 
-        CheckResult result = outcome.result();
+        CheckResult result = outcome.combined();
         assertThat(unverifiedFaults(outcome)).as(result.reason()).isEmpty();
         assertThat(unexpectedFailures(outcome)).as(result.reason()).isEmpty();
     }
@@ -105,7 +105,7 @@ class EtcdVersionsIT {
     }
 
     private static List<Failure> unexpectedFailures(RunOutcome outcome) {
-        return outcome.verdict().failures().stream()
+        return outcome.result().attribution().failures().stream()
                 .filter(failure -> !PROVOKED_BUGS.contains(failure.bug()))
                 .toList();
     }

@@ -100,7 +100,9 @@ class ExternalClusterIT {
             assertThat(writing).isNotDone();
             writer.shutdown();
             assertThat(writer.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-            assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+            assertThat(outcome.combined().verdict())
+                    .as(outcome.combined().reason())
+                    .isEqualTo(Verdict.VALID);
             assertThat(outcome.record().roles()).anyMatch(change -> change.role() == Role.LEADER);
             List<KeyValue> after = all(foreign, 0);
             assertThat(after).hasSize(before.size() + 1).containsAll(before);
@@ -124,8 +126,8 @@ class ExternalClusterIT {
         String twin = start("http", "cluster");
         String unrelated = start("http", "another");
 
-        assertThat(WholeRun.of(options(first, twin)).result().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(WholeRun.of(options(first)).result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(WholeRun.of(options(first, twin)).combined().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(WholeRun.of(options(first)).combined().verdict()).isEqualTo(Verdict.VALID);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> WholeRun.of(options(first, unrelated)))
                 .withMessageContaining("belong to different clusters");

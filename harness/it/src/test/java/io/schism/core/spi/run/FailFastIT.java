@@ -20,9 +20,9 @@ import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.local.solo.SoloProvider;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.Resources;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
 import java.io.IOException;
@@ -54,7 +54,7 @@ class FailFastIT {
     void stopsSoonAfterBugIsSwitchedOn() {
         RunOutcome outcome = run(Duration.ofHours(8), BUG_INDEX);
 
-        assertThat(outcome.result().parts())
+        assertThat(outcome.combined().parts())
                 .filteredOn(part -> part.verdict() != Verdict.VALID)
                 .extracting(CheckResult::checker, CheckResult::verdict)
                 .containsExactly(tuple("linearizable", Verdict.INVALID));
@@ -81,7 +81,7 @@ class FailFastIT {
                     }
                 }));
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(outcome.record().notes()).anyMatch(note -> note.startsWith("--fail-fast stopped the run"));
     }
 
@@ -89,7 +89,7 @@ class FailFastIT {
     void runsToTheEndWithoutTheBug() throws IOException {
         RunOutcome outcome = run(Duration.ofSeconds(3), Long.MAX_VALUE);
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(verdicts).extracting(InterimVerdict::verdict).containsExactly(Verdict.VALID);
         assertThat(outcome.directory().resolve("data")).doesNotExist();
         assertThat(outcome.record().resources().series(Resources.Metric.DATA)).containsOnlyKeys("n1");
@@ -99,17 +99,17 @@ class FailFastIT {
 
     @Test
     void continuesPastAcceptedViolationsAndStopsAtTheFirstThatIsNot() {
-        RunVerdict stopped = run(Duration.ofHours(8), BUG_INDEX, run -> run.accept(baseline("another-bug")))
-                .verdict();
+        Result stopped = run(Duration.ofHours(8), BUG_INDEX, run -> run.accept(baseline("another-bug")))
+                .result();
 
-        assertThat(stopped.failedFast()).isTrue();
+        assertThat(stopped.observed().failedFast()).isTrue();
         assertThat(stopped.status()).isEqualTo("invalid");
 
         Baseline baseline = baseline(stopped.rejected().get(0).id());
-        RunVerdict continued = run(Duration.ofSeconds(12), BUG_INDEX, run -> run.accept(baseline))
-                .verdict();
+        Result continued = run(Duration.ofSeconds(12), BUG_INDEX, run -> run.accept(baseline))
+                .result();
 
-        assertThat(continued.failedFast()).isFalse();
+        assertThat(continued.observed().failedFast()).isFalse();
         assertThat(continued.status()).as(continued.reason()).isEqualTo("accepted");
     }
 

@@ -32,7 +32,7 @@ class JetcdRunIT {
         RunOptions options = jetcd().nodes(1).faults("none").timeLimit(Duration.ofSeconds(5));
 
         assertThat(options.build().workload()).isEqualTo("append");
-        CheckResult result = WholeRun.of(options).result();
+        CheckResult result = WholeRun.of(options).combined();
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
     }
 

@@ -33,7 +33,7 @@ class KraftRunIT {
                 .faultInterval(Duration.ofSeconds(5))
                 .timeLimit(Duration.ofSeconds(15)));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.directory().resolve("nodes/n1/output.log"))
                 .content(StandardCharsets.UTF_8)
                 .contains("controller.quorum.append.linger.ms = 7");

@@ -37,7 +37,7 @@ final class LimitFaultsIT {
                 configuration(planned(1, "1000ms", "cpu-throttle", "one"), planned(2, "6000ms", "freeze", "leader")));
 
         assertThat(outcome.record().faults()).hasSize(2).allMatch(FaultPeriod::verified);
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
     }
 
     /** The kernel kills a node only when it allocates, which a busy machine can delay beyond the fault's timeout. */
@@ -46,10 +46,10 @@ final class LimitFaultsIT {
         RunOutcome outcome = WholeRun.until(
                 configuration(planned(1, "1000ms", "memory", "leader")),
                 3,
-                run -> run.result().verdict() != Verdict.UNKNOWN);
+                run -> run.combined().verdict() != Verdict.UNKNOWN);
 
         assertThat(outcome.record().faults()).singleElement().matches(FaultPeriod::verified);
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
     }
 
     private RunOptions configuration(String... faults) throws IOException {

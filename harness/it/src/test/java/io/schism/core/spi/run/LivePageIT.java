@@ -442,7 +442,7 @@ class LivePageIT {
     }
 
     private static Verdict linearizability(RunOutcome outcome) {
-        return outcome.result().parts().stream()
+        return outcome.combined().parts().stream()
                 .filter(part -> part.checker().equals("linearizable"))
                 .map(CheckResult::verdict)
                 .findFirst()

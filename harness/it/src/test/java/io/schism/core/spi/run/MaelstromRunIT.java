@@ -58,11 +58,11 @@ class MaelstromRunIT {
         Requires.program("node", "nodejs");
         String program = EXAMPLES.resolve("unique_ids.js").toString();
 
-        assertThat(run(program, "", "unique-ids").result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(run(program, "", "unique-ids").combined().verdict()).isEqualTo(Verdict.VALID);
 
         RunOutcome careless = run(program, "careless", "unique-ids");
-        assertThat(careless.result().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(careless.result().reason()).contains("Duplicate ID", "on n0", "on n1");
+        assertThat(careless.combined().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(careless.combined().reason()).contains("Duplicate ID", "on n0", "on n1");
     }
 
     @Test
@@ -71,7 +71,7 @@ class MaelstromRunIT {
 
         RunOutcome outcome = run(EXAMPLES.resolve("broadcast.py").toString(), "", "broadcast");
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.VALID);
         assertThat(outcome.directory().resolve("messages.jsonl"))
                 .content(StandardCharsets.UTF_8)
                 .contains("\"gossip\"", "\"topology_ok\"");
@@ -100,7 +100,7 @@ class MaelstromRunIT {
 
         RunOutcome outcome = run("python3", program + " dies", "echo");
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().notes()).anyMatch(note -> note.contains(error));
         assertThat(outcome.directory().resolve("verdict.json"))
                 .content(StandardCharsets.UTF_8)
@@ -118,7 +118,7 @@ class MaelstromRunIT {
 
         RunOutcome outcome = run(program, EXAMPLES.resolve("Counter.java").toString(), "pn-counter");
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test
@@ -137,9 +137,9 @@ class MaelstromRunIT {
 
         RunOutcome outcome = run("python3", program.toString(), "echo");
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(outcome.result().reason()).contains("responded to echo", "\"echo\" is missing");
-        assertThat(String.valueOf(outcome.result().parts())).contains("wrote \"got init\" to standard output");
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.combined().reason()).contains("responded to echo", "\"echo\" is missing");
+        assertThat(String.valueOf(outcome.combined().parts())).contains("wrote \"got init\" to standard output");
     }
 
     @Test
@@ -169,12 +169,12 @@ class MaelstromRunIT {
                 print(json.dumps({"src": request["dest"], "dest": request["src"], "body": response}), flush=True)
             """);
 
-        assertThat(run(1, "python3", program.toString(), "kafka").result().verdict())
+        assertThat(run(1, "python3", program.toString(), "kafka").combined().verdict())
                 .isEqualTo(Verdict.VALID);
 
         RunOutcome late = run(1, "python3", program + " late", "kafka");
-        assertThat(late.result().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(late.result().reason()).contains("on n0", "offset");
+        assertThat(late.combined().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(late.combined().reason()).contains("on n0", "offset");
     }
 
     /** Writes a node that acknowledges every request, with the given Python code inserted as a seeded bug. */
@@ -212,7 +212,7 @@ class MaelstromRunIT {
                         1, "python3", program("if requests == 5: " + flood).toString(), "broadcast")
                 .timeLimit(Duration.ofHours(1));
 
-        CheckResult result = new TestRun(options.build(), line -> {}).execute().result();
+        CheckResult result = new TestRun(options.build(), line -> {}).execute().combined();
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).contains("exceeds the limit of " + limit);
@@ -223,8 +223,8 @@ class MaelstromRunIT {
         RunOutcome outcome =
                 run(1, "python3", program("if requests > 20: continue").toString(), "unique-ids");
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(String.valueOf(outcome.result().parts())).contains("no operation succeeded after");
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(String.valueOf(outcome.combined().parts())).contains("no operation succeeded after");
     }
 
     @Test
@@ -235,7 +235,7 @@ class MaelstromRunIT {
                 .timeLimit(Duration.ofSeconds(15))
                 .readyTimeout(Duration.ofMinutes(1));
 
-        CheckResult result = new TestRun(options.build(), line -> {}).execute().result();
+        CheckResult result = new TestRun(options.build(), line -> {}).execute().combined();
 
         assertThat(result.reason()).contains("no request was served");
         assertThat(result.verdict())
@@ -255,7 +255,7 @@ class MaelstromRunIT {
                 .timeLimit(Duration.ofSeconds(3))
                 .runs(runs));
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().faults())
                 .isNotEmpty()
                 .noneMatch(FaultPeriod::verified)
@@ -269,8 +269,9 @@ class MaelstromRunIT {
 
         RunOutcome outcome = run(1, "python3", program(seededBug).toString(), "broadcast");
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(String.valueOf(outcome.result().parts())).contains("n0 responded to read with error 13: no leader");
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(String.valueOf(outcome.combined().parts()))
+                .contains("n0 responded to read with error 13: no leader");
     }
 
     @Test
@@ -282,9 +283,11 @@ class MaelstromRunIT {
                 elif body['type'] == 'release' and owner == body['client']: owner = None
             """;
 
-        assertThat(run(1, "python3", program(lock).toString(), "lock").result().verdict())
+        assertThat(run(1, "python3", program(lock).toString(), "lock")
+                        .combined()
+                        .verdict())
                 .isEqualTo(Verdict.VALID);
-        assertThat(run(1, "python3", program("").toString(), "lock").result().reason())
+        assertThat(run(1, "python3", program("").toString(), "lock").combined().reason())
                 .contains("Lock held twice", "on n0");
     }
 
@@ -294,9 +297,13 @@ class MaelstromRunIT {
         String set = "response['value'] = seen; body['type'] == 'add' and body['element'] not in seen and"
                 + " seen.append(body['element'])";
 
-        assertThat(run(1, "python3", program(set).toString(), "g-set").result().verdict())
+        assertThat(run(1, "python3", program(set).toString(), "g-set")
+                        .combined()
+                        .verdict())
                 .isEqualTo(Verdict.VALID);
-        assertThat(run(1, "python3", program(list).toString(), "g-set").result().reason())
+        assertThat(run(1, "python3", program(list).toString(), "g-set")
+                        .combined()
+                        .reason())
                 .contains("more than once");
     }
 
@@ -333,7 +340,7 @@ class MaelstromRunIT {
         RunOutcome outcome = WholeRun.of(
                 options(nodes, python ? "python3" : "node", program, workload).timeLimit(Duration.ofSeconds(3)));
 
-        assertThat(outcome.result().verdict()).isEqualTo(verdict);
-        assertThat(outcome.result().reason() + outcome.result().parts()).contains(expectedText);
+        assertThat(outcome.combined().verdict()).isEqualTo(verdict);
+        assertThat(outcome.combined().reason() + outcome.combined().parts()).contains(expectedText);
     }
 }

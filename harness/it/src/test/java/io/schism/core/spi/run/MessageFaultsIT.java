@@ -42,7 +42,7 @@ final class MessageFaultsIT {
                 "on":{"event":"message","type":"append-response","outcome":"accepted"}}
                 """.formatted(action)));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         FaultPeriod fault = outcome.record().faults().stream()
                 .filter(window -> window.family().equals("message"))
                 .findFirst()
@@ -63,11 +63,11 @@ final class MessageFaultsIT {
                 """;
 
         RunOutcome seeded = WholeRun.of(configuration("ratis", plan).settings(Map.of("read", "stale")));
-        assertThat(seeded.result().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(seeded.combined().verdict()).isEqualTo(Verdict.INVALID);
         // Values repeat, so the checker cannot always name the write that a wrong read has returned.
-        assertThat(seeded.result().reason()).containsAnyOf("Stale read", "Not linearizable: read");
+        assertThat(seeded.combined().reason()).containsAnyOf("Stale read", "Not linearizable: read");
         RunOutcome control = WholeRun.of(configuration("ratis", plan).settings(Map.of("read", "logged")));
-        assertThat(control.result().verdict()).as(control.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(control.combined().verdict()).as(control.combined().reason()).isEqualTo(Verdict.VALID);
     }
 
     private RunOptions configuration(String system, String plan) throws IOException {

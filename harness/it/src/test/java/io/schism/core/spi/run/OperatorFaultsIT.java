@@ -49,7 +49,7 @@ class OperatorFaultsIT {
     void passesAReleaseOnWhichRejectedRequestsHaveNoEffect() throws IOException {
         RunOutcome outcome = WholeRun.of(run("3.6", "register", 3, INVALID_REQUESTS));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isNotEqualTo(Verdict.INVALID);
         assertThat(outcome.record().faults()).singleElement().matches(FaultPeriod::verified);
     }
 
@@ -66,7 +66,9 @@ class OperatorFaultsIT {
             RunOutcome outcome =
                     untilFaultEnds(run("3.7", "register", 120, fault(1, "recover", source, "\"target\":\"follower\"")));
 
-            assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
+            assertThat(outcome.combined().verdict())
+                    .as(outcome.combined().reason())
+                    .isNotEqualTo(Verdict.INVALID);
             assertThat(outcome.record().faults())
                     .singleElement()
                     .extracting(period -> period.effect().evidence())
@@ -80,7 +82,7 @@ class OperatorFaultsIT {
     void passesAReleaseThatRefusesUnsafeChanges() throws IOException {
         RunOutcome outcome = WholeRun.of(run("3.7", "register", 4, fault(1, "operator", "unsafe-changes", "")));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isNotEqualTo(Verdict.INVALID);
         assertThat(outcome.record().faults())
                 .singleElement()
                 .extracting(period -> period.effect().evidence())
@@ -94,8 +96,8 @@ class OperatorFaultsIT {
         RunOutcome outcome = WholeRun.of(
                 run("3.7", "register", 16, fault(5, "idle", "restart", "").replace("100ms", "8s")));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
-        assertThat(outcome.result().parts()).anyMatch(part -> part.checker().equals("admin-effects"));
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isNotEqualTo(Verdict.INVALID);
+        assertThat(outcome.combined().parts()).anyMatch(part -> part.checker().equals("admin-effects"));
     }
 
     /** Keeps the clients writing for as long as the only fault takes, and then stops the run. */
@@ -114,7 +116,7 @@ class OperatorFaultsIT {
         RunOutcome outcome =
                 WholeRun.until(options, MAX_RUNS, each -> bugs(each).contains(bug));
 
-        assertThat(bugs(outcome)).as(outcome.result().reason()).contains(bug).doesNotContain("");
+        assertThat(bugs(outcome)).as(outcome.combined().reason()).contains(bug).doesNotContain("");
     }
 
     private static List<String> bugs(RunOutcome outcome) {

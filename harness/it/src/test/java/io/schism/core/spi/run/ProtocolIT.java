@@ -36,14 +36,16 @@ final class ProtocolIT {
         RunOptions strict = configuration().faults("none").protocol(ProtocolMode.STRICT);
 
         RunOutcome control = WholeRun.of(strict);
-        assertThat(control.result().verdict()).as(control.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(control.combined().verdict()).as(control.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(protocol(control).cases().get("ack-synced")).isPositive();
 
         assertThat(control.record().info().versions())
                 .containsEntry("sha256", Sha256.of(SearchPath.find("etcd").orElseThrow()));
 
         RunOutcome unsynced = WholeRun.of(strict.protocol(ProtocolMode.AUTO).settings(Map.of("unsafe-no-fsync", "on")));
-        assertThat(unsynced.result().verdict()).as(unsynced.result().reason()).isEqualTo(Verdict.INVALID);
+        assertThat(unsynced.combined().verdict())
+                .as(unsynced.combined().reason())
+                .isEqualTo(Verdict.INVALID);
         assertThat(protocol(unsynced).findings())
                 .isNotEmpty()
                 .allMatch(finding -> finding.rule().endsWith("-synced"));
@@ -57,11 +59,13 @@ final class ProtocolIT {
         RunOptions strict = configuration().faults("none").protocol(ProtocolMode.STRICT);
 
         RunOutcome control = WholeRun.of(strict.settings(Map.of("peer-tls", kind)));
-        assertThat(control.result().verdict()).as(control.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(control.combined().verdict()).as(control.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(protocol(control).cases().get("ack-synced")).isPositive();
 
         RunOutcome unsynced = WholeRun.of(strict.settings(Map.of("peer-tls", kind, "unsafe-no-fsync", "on")));
-        assertThat(unsynced.result().verdict()).as(unsynced.result().reason()).isEqualTo(Verdict.INVALID);
+        assertThat(unsynced.combined().verdict())
+                .as(unsynced.combined().reason())
+                .isEqualTo(Verdict.INVALID);
         assertThat(protocol(unsynced).findings())
                 .isNotEmpty()
                 .allMatch(finding -> finding.rule().endsWith("-synced"));
@@ -78,13 +82,13 @@ final class ProtocolIT {
         RunOutcome outcome = WholeRun.of(
                 configuration().plan(plan).timeLimit(Duration.ofSeconds(10)).rate(30));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(protocol(outcome).cases().get("ack-synced")).isPositive();
         assertThat(protocol(outcome).syncsNotSeen()).isEmpty();
     }
 
     private static ProtocolReport protocol(RunOutcome outcome) {
-        CheckResult result = outcome.result().parts().stream()
+        CheckResult result = outcome.combined().parts().stream()
                 .filter(part -> part.checker().equals(ProtocolReport.NAME))
                 .findFirst()
                 .orElseThrow();

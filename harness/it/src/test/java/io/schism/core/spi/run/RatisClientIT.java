@@ -40,7 +40,7 @@ class RatisClientIT {
                 .filteredOn(operation -> operation.ofClient() && operation.f().equals("append"))
                 .anyMatch(operation -> operation.errorKind() == ErrorKind.TIMEOUT)
                 .noneMatch(operation -> operation.type() == Operation.Type.FAIL);
-        assertThat(outcome.result().find("pipeline-order").orElseThrow().verdict())
+        assertThat(outcome.combined().find("pipeline-order").orElseThrow().verdict())
                 .isEqualTo(Verdict.VALID);
     }
 }

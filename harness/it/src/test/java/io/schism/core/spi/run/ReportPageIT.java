@@ -2,6 +2,7 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
@@ -17,6 +18,8 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import java.io.IOException;
@@ -68,7 +71,7 @@ class ReportPageIT {
                 .faults("none")
                 .timeLimit(Duration.ofSeconds(3))
                 .runs(directory.resolve("runs")));
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
 
         open(outcome.directory().resolve("report.html"), 1280, false);
 
@@ -238,6 +241,11 @@ class ReportPageIT {
                 new FaultPeriod.MeasuredEffect(true, "4,187 bytes held on 4 links", Map.of()),
                 "");
         RunRecord run = new RunRecord(info, history, List.of(partition), result, List.of(), List.of());
-        return Files.writeString(directory.resolve(name + ".html"), Report.html(run, "runs/" + name));
+        return Files.writeString(
+                directory.resolve(name + ".html"),
+                Report.html(
+                        run,
+                        Judge.run(Observed.of(run.result()), TestTarget.ofHistory("history.jsonl")),
+                        "runs/" + name));
     }
 }

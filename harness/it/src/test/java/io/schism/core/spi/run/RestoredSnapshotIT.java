@@ -45,8 +45,8 @@ class RestoredSnapshotIT {
     }
 
     private static void assertDetected(RunOutcome outcome) throws IOException {
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.INVALID);
-        assertThat(outcome.result().parts())
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.combined().parts())
                 .filteredOn(part -> part.checker().equals("set-full"))
                 .extracting(CheckResult::verdict)
                 .containsExactly(Verdict.INVALID);
@@ -61,7 +61,7 @@ class RestoredSnapshotIT {
 
         RunOutcome outcome = run("etcd", "maintenance:snapshot");
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
     }
 
     private RunOutcome run(String system, String faults) {

@@ -8,9 +8,8 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.ScopeItem;
-import io.schism.results.spi.verdict.Assessment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +44,7 @@ class SeededBugDetectionIT {
             outcome = WholeRun.of(ratis("logged").seed(seed));
         }
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.directory().resolve("report.html")).isNotEmptyFile();
         assertThat(outcome.directory().resolve("data")).doesNotExist();
     }
@@ -61,7 +60,7 @@ class SeededBugDetectionIT {
         Requires.etcd();
         RunOutcome outcome = WholeRun.of(etcd("linearizable").seed(1));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
     }
 
     @Tag("smoke")
@@ -74,10 +73,10 @@ class SeededBugDetectionIT {
     /**
      * On a busy machine, an election can outlast the pause between two rounds of the plan, whose faults need a leader.
      */
-    private static boolean onlySkippedAFault(CheckResult result) {
+    private static boolean onlySkippedAFault(Result result) {
         return result.verdict() == Verdict.UNKNOWN
-                && Assessment.obstacles(result).size() == 1
-                && RunScope.of(result)
+                && result.observed().obstacles().size() == 1
+                && result.scope()
                         .obstacle()
                         .filter(item -> item.kind() == ScopeItem.Kind.FAULT)
                         .isPresent();
@@ -86,8 +85,8 @@ class SeededBugDetectionIT {
     private static void assertDetected(IntFunction<RunOptions> configuration) throws Exception {
         for (int seed = 1; seed <= MAX_RUNS; seed++) {
             RunOutcome outcome = WholeRun.of(configuration.apply(seed));
-            if (outcome.result().verdict() == Verdict.INVALID) {
-                CheckResult violation = outcome.result().parts().stream()
+            if (outcome.combined().verdict() == Verdict.INVALID) {
+                CheckResult violation = outcome.combined().parts().stream()
                         .filter(part -> part.verdict() == Verdict.INVALID)
                         .findFirst()
                         .orElseThrow();

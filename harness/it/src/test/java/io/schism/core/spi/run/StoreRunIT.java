@@ -97,7 +97,7 @@ class StoreRunIT {
                 .seed(1)
                 .timeLimit(Duration.ofSeconds(10)));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().info().configuration()).containsEntry("faults", "targeted");
         PublishedSchemas.assertValidVerdict(outcome.directory());
         assertThat(RunStore.open(outcome.directory()).readPlan().faults())
@@ -106,7 +106,7 @@ class StoreRunIT {
                 .filteredOn(fault -> !fault.fault().equals("lag"))
                 .isNotEmpty()
                 .allMatch(fault -> fault.until().isPresent());
-        assertThat(CoverageSummary.counts(outcome.result()).keySet())
+        assertThat(CoverageSummary.counts(outcome.combined()).keySet())
                 .containsAll(Scenarios.forCluster(FaultCatalog.standard()).all().stream()
                         .flatMap(scenario -> scenario.coverage().stream())
                         .filter(condition -> condition != Coverage.LEASE_ACROSS_LEADERS) // Ratis has no leases
@@ -121,7 +121,7 @@ class StoreRunIT {
         RunOutcome outcome = WholeRun.of(
                 store("etcd").settings(Map.of("catch-up-entries", "1000000")).timeLimit(Duration.ofSeconds(60)));
 
-        assertThat(CoverageSummary.counts(outcome.result()).get(Coverage.SNAPSHOT_INSTALLED))
+        assertThat(CoverageSummary.counts(outcome.combined()).get(Coverage.SNAPSHOT_INSTALLED))
                 .isPositive();
     }
 
@@ -197,7 +197,7 @@ class StoreRunIT {
 
         RunOutcome outcome = WholeRun.of(options);
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().history().operations())
                 .noneMatch(operation -> String.valueOf(operation.value()).contains("~~preload"))
                 .filteredOn(operation ->
@@ -237,7 +237,7 @@ class StoreRunIT {
 
     private static CheckResult replay(RunOptions options) {
         return new TestRun(options.build(), line -> {})
-                .execute().result().parts().stream()
+                .execute().combined().parts().stream()
                         .filter(part -> part.checker().equals("replay"))
                         .findFirst()
                         .orElseThrow();

@@ -27,8 +27,8 @@ class TestRunIT {
     void checksRecordedHistoryWhenHarnessFails() {
         RunOutcome outcome = run(failingAt("running"));
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(outcome.result().parts())
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(outcome.combined().parts())
                 .filteredOn(part -> part.checker().equals("harness"))
                 .singleElement()
                 .satisfies(part -> assertThat(part.reason()).contains("the run was aborted", "simulated harness bug"));
@@ -70,8 +70,8 @@ class TestRunIT {
 
         RunOutcome outcome = run.get().execute();
 
-        assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(outcome.result().reason())
+        assertThat(outcome.combined().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(outcome.combined().reason())
                 .startsWith("stopped: the run was stopped after ")
                 .endsWith(" of 2.00 s");
     }

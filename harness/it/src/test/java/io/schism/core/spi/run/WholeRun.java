@@ -43,22 +43,22 @@ final class WholeRun {
 
     private static RunOutcome once(RunOptions configuration) {
         RunOutcome outcome = new TestRun(configuration.build(), line -> {}).execute();
-        if (outcome.result().verdict() == Verdict.UNKNOWN) {
-            System.out.println("unknown: " + outcome.result().reason());
+        if (outcome.combined().verdict() == Verdict.UNKNOWN) {
+            System.out.println("unknown: " + outcome.combined().reason());
             printLogs(outcome.directory().resolve("nodes"));
         }
         return outcome;
     }
 
     private static boolean testedTooLittle(RunOutcome outcome) {
-        List<String> nonValidCheckers = outcome.result().parts().stream()
+        List<String> nonValidCheckers = outcome.combined().parts().stream()
                 .filter(part -> part.verdict() != Verdict.VALID)
                 .map(CheckResult::checker)
                 .toList();
         return !nonValidCheckers.isEmpty()
                 && List.of("statistics", "recovery", "supervisor", "availability", "liveness")
                         .containsAll(nonValidCheckers)
-                && outcome.result().verdict() == Verdict.UNKNOWN;
+                && outcome.combined().verdict() == Verdict.UNKNOWN;
     }
 
     private static void printLogs(Path nodes) {

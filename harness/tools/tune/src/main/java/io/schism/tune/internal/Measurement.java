@@ -4,6 +4,7 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.results.spi.result.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,12 +128,14 @@ public record Measurement(
         static final Consistency NONE = new Consistency(Verdict.UNKNOWN, "nothing was recorded", 0);
 
         static Consistency of(RunOutcome run) {
+            Result result = run.result();
             // Failed operations had no effect and are not checked.
-            long checked = StatisticsMetrics.in(run.result())
+            long checked = StatisticsMetrics.in(result.checks())
                     .map(counts -> counts.operations() - counts.all().fail())
                     .orElse(0L);
             return new Consistency(
-                    run.result().verdict(), run.result().reason() + " (" + run.directory() + ")", (int) checked);
+                    result.withoutBaseline(), result.observed().describe() + " (" + run.directory() + ")", (int)
+                            checked);
         }
 
         private Consistency and(Consistency later) {

@@ -52,7 +52,7 @@ class ProbeWorkloadIT {
     void continuesAfterTheTrialOfACorrectAdapter(String workload) {
         RunOutcome outcome = run(workload, (operation, arguments) -> serve(workload, operation, arguments));
 
-        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.combined().verdict()).as(outcome.combined().reason()).isEqualTo(Verdict.VALID);
     }
 
     private synchronized @Nullable Object serve(String workload, String operation, List<Object> arguments) {

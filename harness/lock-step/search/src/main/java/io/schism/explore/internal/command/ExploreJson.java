@@ -11,10 +11,10 @@ import io.schism.explore.internal.run.SearchStatistics;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.lockstep.spi.engine.MemberTransitions.FirstRequest;
 import io.schism.lockstep.spi.engine.Tolerance;
-import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.spec.Needs;
+import io.schism.results.spi.store.CheckerList;
 import io.schism.results.spi.store.ComparisonFormats;
-import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.store.VerdictFormats;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ record ExploreJson(
         @JsonUnwrapped Exercised exercised,
         @JsonUnwrapped Caveats caveats,
         List<?> scope,
-        List<Decision> rejected,
+        List<?> rejected,
         @JsonUnwrapped SavedFiles files,
         String status,
         @Nullable JsonNode comparison,
@@ -44,19 +44,19 @@ record ExploreJson(
     static ExploreJson of(SearchOutcome result) {
         RunOutcome outcome = result.run();
         return new ExploreJson(
-                outcome.verdict().verdict(),
+                outcome.result().verdict(),
                 result.failingSchedule()
                         .map(saved -> saved.story().violation())
-                        .orElse(outcome.verdict().reason()),
+                        .orElse(outcome.result().reason()),
                 outcome.directory().toString(),
                 outcome.record().info().seed(),
                 Effort.of(result.statistics()),
                 Exercised.of(result.statistics().totals()),
                 Caveats.of(result.statistics()),
-                RunScope.json(outcome.result()),
-                outcome.verdict().rejected(),
+                CheckerList.json(outcome.result().scope()),
+                VerdictFormats.json(outcome.result().rejected()),
                 SavedFiles.of(result),
-                outcome.verdict().status(),
+                outcome.result().status(),
                 result.comparison().map(ComparisonFormats.COMPARISON::members).orElse(null),
                 result.change().map(ComparisonFormats.CHANGE::members).orElseGet(Json.mapper()::createObjectNode));
     }

@@ -15,7 +15,6 @@ import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.ChangeSummary;
 import io.schism.results.spi.result.Finding;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -72,8 +71,8 @@ final class ExploreOutput {
 
         printInconclusive(search.inconclusive());
         printCounts("accepted", search.accepted(), "episode");
-        for (Decision decision : outcome.verdict().rejected()) {
-            output.row("id", decision.id() + "  " + decision.failure().name());
+        for (Finding finding : outcome.result().rejected()) {
+            output.row("id", finding.id() + "  " + finding.failure().name());
         }
         output.command("report", outcome.directory().resolve("report.html").toString());
         ofFailure.ifPresent(reproducer -> output.command("replay", replay.apply(reproducer.file())));
@@ -100,7 +99,7 @@ final class ExploreOutput {
 
     private void printComparison(ReferenceComparison comparison, RunOutcome outcome) {
         ChangeSummary change =
-                ChangeSummary.of(outcome.record().info(), outcome.verdict(), outcome.directory(), comparison);
+                ChangeSummary.of(outcome.record().info(), outcome.result(), outcome.directory(), comparison);
         change.examples().stream().findFirst().ifPresent(this::printExample);
         output.row("build", change.build());
         output.row("against", change.reference());

@@ -38,7 +38,7 @@ abstract class LockStepCommand extends Subcommand {
     public final Integer call() throws IOException {
         RunOutcome outcome = run();
         out().flush();
-        return ExitCode.of(outcome.verdict().verdict()).number();
+        return ExitCode.of(outcome.result().verdict()).number();
     }
 
     /** Runs the command and prints its result. A {@link UsageException} is a usage error. */

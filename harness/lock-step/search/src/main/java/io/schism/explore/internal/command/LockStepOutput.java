@@ -25,7 +25,7 @@ record LockStepOutput(PrintWriter out) {
         RunInfo info = outcome.record().info();
         out.println();
         OpeningText.console(
-                        FailureStory.opening(outcome.verdict(), story),
+                        FailureStory.opening(outcome.result(), story),
                         info.workload() + " on " + info.software() + suffix,
                         story.flatMap(FailureStory::rule).stream().toList(),
                         false)

@@ -2,6 +2,7 @@ package io.schism.explore.internal.command;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.input.InputValue;
 import io.schism.base.spi.text.TextFiles;
@@ -20,14 +21,13 @@ import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -179,10 +179,10 @@ public final class ScheduleReplayer implements Replayer {
             result.divergence().ifPresent(divergence -> details.put("divergedAt", divergence.step()));
             return new Trial(
                     finding(result),
-                    outcome.verdict().verdict(),
+                    outcome.result().verdict(),
                     result.story()
                             .map(FailureStory::violation)
-                            .orElse(outcome.verdict().reason()),
+                            .orElse(outcome.result().reason()),
                     result.divergence().map(ScheduleReplay.Divergence::description),
                     Optional.of(outcome.directory()),
                     summary(result),
@@ -191,16 +191,15 @@ public final class ScheduleReplayer implements Replayer {
 
         /** A fixed build must react differently, so it has met the bug's condition if it took every step. */
         private Finding finding(ScheduleReplay.Outcome result) {
-            RunVerdict checked = result.run().verdict();
+            Result checked = result.run().result();
             // A baseline that accepts the failure decides the verdict, but does not fix the bug.
-            Stream<Failure> failures = checked.decisions().stream()
+            Stream<Failure> failures = checked.findings().stream()
                     .flatMap(decision ->
                             decision.failures().stream().filter(failure -> !decision.passes() || !listsAsOld(failure)));
             if (failures.anyMatch(this::isExpected)) {
                 return Finding.FAILED;
             }
-            boolean complete =
-                    Assessment.of(checked.result()).incompleteReason().isEmpty();
+            boolean complete = Judge.gap(checked.observed()).isEmpty();
             return complete ? Finding.PASSED : Finding.INCONCLUSIVE;
         }
 

@@ -205,7 +205,7 @@ public final class Exploration {
                     : Optional.empty();
             RunOutcome outcome = conclude(run, failures, scope, problem);
             Optional<FailureStory> lead = failures.found()
-                    .flatMap(found -> FailureStory.ofLead(found.example().episode(), outcome.verdict()));
+                    .flatMap(found -> FailureStory.ofLead(found.example().episode(), outcome.result()));
             return new SearchOutcome(
                     outcome,
                     failures.statistics(),

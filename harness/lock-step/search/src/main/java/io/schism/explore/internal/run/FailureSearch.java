@@ -24,9 +24,9 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.Occurrence;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Decision;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -243,12 +243,12 @@ final class FailureSearch {
     }
 
     private List<Occurrence> rejectedIn(Episode episode) {
-        RunVerdict verdict = run.verdictOf(episode);
+        Result verdict = run.verdictOf(episode);
         List<Occurrence> violations = new ArrayList<>(episode.violations());
-        for (Decision decision : verdict.accepted()) {
-            accepted.merge(decision.id(), 1L, Long::sum);
+        for (Finding finding : verdict.passing()) {
+            accepted.merge(finding.id(), 1L, Long::sum);
             violations.removeIf(
-                    violation -> violation.anomaly().equals(decision.failure().anomaly()));
+                    violation -> violation.anomaly().equals(finding.failure().anomaly()));
         }
         sought.ifPresent(guarantee -> violations.removeIf(violation ->
                 !Fingerprint.guarantee(Hit.of(episode, violation).failure()).equals(guarantee)));

@@ -8,10 +8,10 @@ import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Opening;
-import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,14 +28,14 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
     private static final int MAX_EVENTS = 8;
 
     /** Returns the opening of a run, whose reason is the violation of its story if it has one. */
-    public static Opening opening(RunVerdict verdict, Optional<FailureStory> story) {
-        Opening opening = Opening.of(verdict);
+    public static Opening opening(Result result, Optional<FailureStory> story) {
+        Opening opening = Opening.of(result);
         return story.map(found -> opening.withReason(found.violation())).orElse(opening);
     }
 
     /** Describes the violation with which the report of an episode starts; empty if the verdict rejects none. */
-    static Optional<FailureStory> ofLead(Episode episode, RunVerdict verdict) {
-        return verdict.rejected().stream().findFirst().map(Decision::failure).map(lead -> of(new Hit(episode, lead)));
+    static Optional<FailureStory> ofLead(Episode episode, Result result) {
+        return result.rejected().stream().findFirst().map(Finding::failure).map(lead -> of(new Hit(episode, lead)));
     }
 
     static FailureStory of(Hit hit) {

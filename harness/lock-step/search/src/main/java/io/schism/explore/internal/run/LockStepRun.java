@@ -27,7 +27,8 @@ import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
@@ -41,8 +42,6 @@ import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
-import io.schism.results.spi.verdict.RunVerdict;
-import io.schism.results.spi.verdict.StorageFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -211,9 +210,9 @@ final class LockStepRun {
         if (target.baseline().entries().isEmpty()) {
             return Stream.empty();
         }
-        RunVerdict verdict = verdictOf(episode);
-        List<Anomaly> accepted = verdict.accepted().stream()
-                .flatMap(decision -> decision.failures().stream())
+        Result result = verdictOf(episode);
+        List<Anomaly> accepted = result.passing().stream()
+                .flatMap(finding -> finding.failures().stream())
                 .map(Failure::anomaly)
                 .toList();
         return episode.violations().stream().filter(violation -> accepted.contains(violation.anomaly()));
@@ -262,14 +261,14 @@ final class LockStepRun {
     }
 
     /** Returns the verdict of an episode under the baseline, without storing anything. */
-    RunVerdict verdictOf(Episode episode) {
+    Result verdictOf(Episode episode) {
         return checked(
                         Optional.of(episode),
-                        episode.result(),
+                        Observed.of(episode.result()),
                         List.of(),
                         describe(Optional.of(episode)),
                         Failure::comparison)
-                .verdict(target.baseline(), problem -> {});
+                .judge(target.baseline(), problem -> {});
     }
 
     /** Sets the scope with which the run concludes. */
@@ -295,12 +294,11 @@ final class LockStepRun {
                 Files.write(directory.historyFile(), List.of());
             }
         });
-        CheckResult stored = storageProblems.isEmpty()
-                ? result
-                : StorageFailure.addTo(
-                        result, String.valueOf(storageProblems.get(0).getMessage()));
-        return checked(episode, RunScope.add(stored, scope), notes, ended, comparisons)
-                .conclude(directory, target.baseline(), line -> {});
+        Observed observed = Observed.of(result).withScope(scope);
+        for (RunStoreException problem : storageProblems) {
+            observed = observed.withUnwritten(String.valueOf(problem.getMessage()));
+        }
+        return checked(episode, observed, notes, ended, comparisons).conclude(directory, target.baseline(), line -> {});
     }
 
     /** Describes the run as ended, with the nodes and the settings of an episode. */
@@ -330,7 +328,7 @@ final class LockStepRun {
 
     private CheckedRun checked(
             Optional<Episode> episode,
-            CheckResult result,
+            Observed observed,
             List<String> notes,
             RunInfo described,
             Function<Failure, ReferenceEvidence> comparisons) {
@@ -339,7 +337,7 @@ final class LockStepRun {
                 described,
                 history,
                 List.of(),
-                result,
+                observed.checks(),
                 notes,
                 episode.map(Episode::roles).orElse(List.of()));
         return new CheckedRun(
@@ -349,7 +347,7 @@ final class LockStepRun {
                 Optional.empty(), // the reference or a control run explains a failure, not the known bugs
                 List.of(episode.map(Episode::checker).orElse(Episode.HISTORY_CHECKER)),
                 Budget.ofDefaults(),
-                false,
+                observed,
                 comparisons);
     }
 

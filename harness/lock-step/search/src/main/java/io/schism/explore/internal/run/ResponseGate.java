@@ -9,9 +9,7 @@ import io.schism.explore.internal.compare.ResponseFindings.Finding;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.results.spi.comparison.ChangeReport;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.Status;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.List;
@@ -48,9 +46,12 @@ record ResponseGate(Baseline baseline, boolean closed) {
 
     /** Only the baseline does. That earlier trials of its kind met a race on the reference excuses nothing. */
     private boolean accepts(Finding finding) {
-        List<Decision> decisions = baseline.decide(
-                "", false, List.of(), List.of(finding.failure()), LocalDate.now(ZoneId.systemDefault()));
-        return decisions.get(0).status() == Status.ACCEPTED;
+        Failure failure = finding.failure();
+        LocalDate today = LocalDate.now(ZoneId.systemDefault());
+        return baseline.find(Fingerprint.of("", failure))
+                .filter(entry -> Baseline.exceededBound(entry, today, List.of(), failure.count())
+                        .isEmpty())
+                .isPresent();
     }
 
     ChangeReport.Response describe(Finding finding) {

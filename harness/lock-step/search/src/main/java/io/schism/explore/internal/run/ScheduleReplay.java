@@ -27,6 +27,7 @@ import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.lockstep.spi.schedule.ScheduleFile.Line;
 import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
@@ -34,7 +35,6 @@ import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.run.RecordedCall;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.RunLock;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.statemachine.Route;
 import java.io.IOException;
@@ -231,11 +231,11 @@ public final class ScheduleReplay {
         notes.addAll(target.deviations());
         RunOutcome outcome = run.conclude(episode, result, notes, LockStepRun.reproduced(episode, old));
         Optional<Hit> failure = episode.flatMap(
-                shown -> failureToDescribe(shown, outcome.verdict().rejected()));
+                shown -> failureToDescribe(shown, outcome.result().rejected()));
         Map<String, String> build = outcome.record().info().versions();
         Optional<KnownBug> bug = failure.filter(hit -> KnownBugs.isRelease(build))
                 .flatMap(hit -> Catalog.bugBehind(target.system(), hit, build));
-        Optional<FailureStory> lead = episode.flatMap(shown -> FailureStory.ofLead(shown, outcome.verdict()));
+        Optional<FailureStory> lead = episode.flatMap(shown -> FailureStory.ofLead(shown, outcome.result()));
         Optional<String> also = failure.map(hit -> FailureStory.of(hit).violation())
                 .filter(own -> !own.equals(lead.orElseThrow().violation()));
         return new Outcome(outcome, episode, divergence, lead, also, bug);
@@ -276,7 +276,7 @@ public final class ScheduleReplay {
         return outcomes.contains(Operation.Type.FAIL) && !outcomes.contains(Operation.Type.OK);
     }
 
-    private Optional<Hit> failureToDescribe(Episode episode, List<Decision> rejected) {
+    private Optional<Hit> failureToDescribe(Episode episode, List<Finding> rejected) {
         List<Anomaly> anomalies = rejected.stream()
                 .flatMap(decision -> decision.failures().stream())
                 .map(Failure::anomaly)

@@ -8,8 +8,8 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.lockstep.toy.ToyStore;
 import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.verdict.Decision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ class ChangeAnalysisTest {
 
         SearchOutcome result = new Exploration(target, shortest, line -> {}).execute();
 
-        assertThat(result.run().verdict().verdict()).isEqualTo(verdict);
+        assertThat(result.run().result().verdict()).isEqualTo(verdict);
         assertThat(result.change().orElseThrow().differences())
                 .hasSize(differences)
                 .allMatch(difference -> Files.exists(result.run().directory().resolve(difference.reproducer())));
@@ -106,15 +106,15 @@ class ChangeAnalysisTest {
     @Tag("slow")
     void anotherResponseFailsTheRunUntilTheBaselineHasTheLineOfItsMessage() throws IOException {
         SearchOutcome failed = compareResponses("picky", Optional.empty(), "[]");
-        String reason = failed.run().verdict().reason();
+        String reason = failed.run().result().reason();
 
-        assertThat(failed.run().verdict().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(failed.run().verdict().rejected()).map(Decision::id).containsExactly("626db54b");
+        assertThat(failed.run().result().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(failed.run().result().rejected()).map(Finding::id).containsExactly("626db54b");
         assertThat(failed.reproducer().orElseThrow().steps()).isEqualTo(3);
 
         SearchOutcome accepted = compareResponses("picky", Optional.empty(), reason.substring(reason.indexOf("- {id")));
 
-        assertThat(accepted.run().verdict().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(accepted.run().result().verdict()).isEqualTo(Verdict.VALID);
         assertThat(responsesOf(accepted)).singleElement().matches(ChangeReport.Response::accepted);
     }
 
@@ -123,7 +123,7 @@ class ChangeAnalysisTest {
     void anotherResponseIsTheAnswerIfOnlyASettingDiffers() throws IOException {
         SearchOutcome result = compareResponses("picky", Optional.of("target/test-classes"), "[]");
 
-        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(result.run().result().verdict()).isEqualTo(Verdict.VALID);
         assertThat(responsesOf(result)).map(ChangeReport.Response::build).containsExactly("an error");
     }
 
@@ -136,8 +136,8 @@ class ChangeAnalysisTest {
 
         SearchOutcome result = new Exploration(target("miscount"), oneEpisode, line -> {}).execute();
 
-        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.run().verdict().reason()).contains("too little was tested: 1 of 10 episodes");
+        assertThat(result.run().result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.run().result().reason()).contains("too little was tested: 1 of 10 episodes");
     }
 
     @Test
@@ -150,8 +150,8 @@ class ChangeAnalysisTest {
 
         SearchOutcome result = new Exploration(target("miscount"), options, line -> {}).execute();
 
-        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.run().verdict().reason()).contains("Behavior differs");
+        assertThat(result.run().result().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.run().result().reason()).contains("Behavior differs");
         assertThat(result.statistics().totals().episodes()).isOne();
         assertThat(result.reproducer().orElseThrow().file()).exists().hasFileName("reproducer.schedule");
     }
@@ -163,8 +163,8 @@ class ChangeAnalysisTest {
         SearchOutcome together = compareWithJobs(3);
 
         assertThat(together.statistics().jobs()).isEqualTo(3);
-        assertThat(together.run().verdict().reason())
-                .isEqualTo(alone.run().verdict().reason())
+        assertThat(together.run().result().reason())
+                .isEqualTo(alone.run().result().reason())
                 .contains("10 episodes");
         assertThat(together.statistics().totals().cases())
                 .isEqualTo(alone.statistics().totals().cases());

@@ -38,7 +38,7 @@ class DefaultReferenceTest {
 
         SearchOutcome result = new Exploration(target, shortest, line -> {}).execute();
 
-        assertThat(result.run().verdict().verdict()).isEqualTo(verdict);
+        assertThat(result.run().result().verdict()).isEqualTo(verdict);
         assertThat(result.comparison().isPresent()).isEqualTo(Files.exists(Path.of(release)));
     }
 

@@ -47,7 +47,7 @@ class FailedSetupTest {
     void aBugAtTheFirstStartIsNewIfTheReferenceStarts(String flaw) throws IOException {
         SearchOutcome result = search(flaw, true);
 
-        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.run().result().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reproducer().orElseThrow().file()).content().contains("check-setup");
         assertThat(result.investigation().orElseThrow().replays()).containsOnly(true);
         assertThat(result.reproducer().orElseThrow().story().events())
@@ -74,7 +74,7 @@ class FailedSetupTest {
             throws IOException {
         SearchOutcome result = search(flaw, withReference);
 
-        assertThat(result.run().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.run().verdict().reason()).contains("the cluster did not start");
+        assertThat(result.run().result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.run().result().reason()).contains("the cluster did not start");
     }
 }

@@ -14,11 +14,9 @@ import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.result.CheckKind;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeText;
-import io.schism.results.spi.verdict.Assessment;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,33 +38,33 @@ class SearchScopeTest {
 
     @Test
     void oneEpisodeIsUnknown() throws IOException {
-        RunVerdict run = search("none", Duration.ZERO);
+        Result run = search("none", Duration.ZERO);
 
         assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.UNKNOWN);
         assertThat(run.reason()).contains("1 of 5 episodes", "allow more time");
-        assertThat(Assessment.obstacles(run.result())).containsExactly("scope/" + ReferenceComparison.TOO_FEW_EPISODES);
+        assertThat(run.observed().obstacles()).containsExactly("scope/" + ReferenceComparison.TOO_FEW_EPISODES);
     }
 
     @Test
     void aShortSearchGoesOnUntilItHasEnoughEpisodes() throws IOException {
-        RunVerdict run = search("none", Duration.ofMinutes(5));
+        Result run = search("none", Duration.ofMinutes(5));
 
         assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.VALID);
-        assertThat(ScopeText.without(RunScope.of(run.result()))).isEmpty();
+        assertThat(ScopeText.without(run.scope())).isEmpty();
     }
 
     @Test
     void aSearchThatBypassesTheDiskIsValidWithoutDiskFaults() throws IOException {
-        RunVerdict run = search("bypass", Duration.ofMinutes(5));
+        Result run = search("bypass", Duration.ofMinutes(5));
 
         assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.VALID);
-        assertThat(ScopeText.without(RunScope.of(run.result()))).isEqualTo("without disk faults");
+        assertThat(ScopeText.without(run.scope())).isEqualTo("without disk faults");
     }
 
     @Test
     void aReplayIsUnknownIfItsPowerFailureHasSparedAFile() throws IOException {
         assertThat(replay("none").verdict()).isEqualTo(Verdict.VALID);
-        RunVerdict run = replay("bypass");
+        Result run = replay("bypass");
 
         assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.UNKNOWN);
         assertThat(run.reason()).contains("state bypasses the simulated disk");
@@ -84,14 +82,14 @@ class SearchScopeTest {
 
     @Test
     void aShortSearchGoesOnUntilEachGroupHasACase() throws IOException {
-        RunVerdict run = search("none", Duration.ofMinutes(5), EnumSet.allOf(ExtraSteps.class));
+        Result run = search("none", Duration.ofMinutes(5), EnumSet.allOf(ExtraSteps.class));
 
         assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.VALID);
     }
 
     @Test
     void crashPointsThatBypassTheDiskAreNoCases() throws IOException {
-        RunVerdict run = search("bypass", Duration.ofMinutes(5), Set.of(ExtraSteps.CRASH_POINTS));
+        Result run = search("bypass", Duration.ofMinutes(5), Set.of(ExtraSteps.CRASH_POINTS));
 
         assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.UNKNOWN);
         assertThat(run.reason()).contains("crash-points", "bypasses the simulated disk");
@@ -123,24 +121,24 @@ class SearchScopeTest {
                 () -> canMount);
     }
 
-    private RunVerdict replay(String flaw) throws IOException {
+    private Result replay(String flaw) throws IOException {
         List<ScheduleFile.Line> lines = Stream.of("write n1", "power n1", "heal")
                 .map(step -> new ScheduleFile.Line(ScheduleStep.parse(step), Optional.empty()))
                 .toList();
         ScheduleFile schedule =
                 new ScheduleFile("toy", new ClusterShape(1, 0, true, Map.of()), lines, List.of(), Optional.empty());
-        return new ScheduleReplay(target(flaw), schedule).execute().run().verdict();
+        return new ScheduleReplay(target(flaw), schedule).execute().run().result();
     }
 
-    private RunVerdict search(String flaw, Duration shrinkLimit) throws IOException {
+    private Result search(String flaw, Duration shrinkLimit) throws IOException {
         return search(flaw, shrinkLimit, Set.of());
     }
 
-    private RunVerdict search(String flaw, Duration shrinkLimit, Set<ExtraSteps> extras) throws IOException {
+    private Result search(String flaw, Duration shrinkLimit, Set<ExtraSteps> extras) throws IOException {
         return new Exploration(target(flaw), options(shrinkLimit, extras), line -> {})
                 .execute()
                 .run()
-                .verdict();
+                .result();
     }
 
     private static Exploration.Options options(Duration shrinkLimit, Set<ExtraSteps> extras) {

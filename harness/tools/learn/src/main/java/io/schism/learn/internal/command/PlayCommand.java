@@ -219,10 +219,10 @@ public final class PlayCommand extends Subcommand {
     }
 
     private void print(RunOutcome outcome) {
-        verdict = outcome.result().verdict();
+        verdict = outcome.result().withoutBaseline();
         // Bypass escaping: the summary contains its own color codes and sanitizes the text that it quotes.
         printTrusted("\n"
                 + ConsoleSummary.of(
-                        outcome.record(), outcome.verdict(), outcome.directory().toString(), supportsColor()));
+                        outcome.record(), outcome.result(), outcome.directory().toString(), supportsColor()));
     }
 }

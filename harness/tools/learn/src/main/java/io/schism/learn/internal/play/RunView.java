@@ -164,8 +164,8 @@ final class RunView {
                 .orElse(null);
         ending = new Ending(
                 new Result(
-                        outcome.result().verdict().id(),
-                        outcome.result().reason(),
+                        outcome.result().withoutBaseline().id(),
+                        outcome.result().observed().describe(),
                         record.notes(),
                         report,
                         outcome.directory().toString(),

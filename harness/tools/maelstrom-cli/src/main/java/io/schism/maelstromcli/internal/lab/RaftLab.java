@@ -334,8 +334,7 @@ public final class RaftLab {
                         HistoryArchive.of(recorded.history()),
                         Optional.of(plugins.system(SYSTEM)),
                         List.of(linearizable),
-                        Budget.ofDefaults(),
-                        false)
+                        Budget.ofDefaults())
                 .conclude(directory, Baseline.EMPTY, line -> {});
         return new CaseOutcome(
                 labCase,

@@ -10,8 +10,8 @@ import io.schism.nightly.internal.store.CampaignContents;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.IndexFile;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +97,7 @@ public final class CampaignIndex {
             return null;
         }
         Gate.Ruling ruling = ANY_GATE.rule(run);
-        List<Decision> decisions = ruling.decisions();
+        List<Finding> decisions = ruling.decisions();
         List<Sighting> all = Sighting.in(campaign.path(), run, ANY_GATE).toList();
         List<Integer> passable = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
@@ -145,7 +145,7 @@ public final class CampaignIndex {
         return new RunsIndex.Kind(
                 digest(List.of(run.target(), traits, ruling.undecided())),
                 failures,
-                ruling.decisions().stream().map(Decision::id).toList());
+                ruling.decisions().stream().map(Finding::id).toList());
     }
 
     private int positionOf(Sighting sighting, int decision) {

@@ -4,7 +4,7 @@ import io.schism.nightly.internal.assess.IndexedRun.Findings;
 import io.schism.nightly.internal.assess.IndexedRun.Seen;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
-import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.result.Finding;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,7 +79,7 @@ public final class EarlierFailures {
                 continue;
             }
             failed.add(new FailedRun(findings.campaign(), findings.directory(), ruling));
-            for (Decision decision : ruling.decisions()) {
+            for (Finding decision : ruling.decisions()) {
                 if (!decision.passes() && !run.subject().canary()) {
                     unresolved.remove(List.of(run.target(), decision.id()));
                     unresolved.put(List.of(run.target(), decision.id()), run);

@@ -12,7 +12,6 @@ import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.SideBySideCard;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
@@ -94,10 +93,10 @@ public record FindingCard(
     /** Groups the failures of the runs, most urgent first. */
     static List<FindingCard> of(
             Path directory, List<CampaignRun> runs, List<IndexedRun> indexed, EarlierCampaigns earlier, Gate gate) {
-        record Occurrence(CampaignRun run, Decision decision) {}
+        record Occurrence(CampaignRun run, Finding decision) {}
         Map<List<Object>, List<Occurrence>> groups = new LinkedHashMap<>();
         for (CampaignRun run : runs) {
-            for (Decision decision : gate.decide(run)) {
+            for (Finding decision : gate.decide(run)) {
                 groups.computeIfAbsent(keyOf(run, decision), key -> new ArrayList<>())
                         .add(new Occurrence(run, decision));
             }
@@ -117,7 +116,7 @@ public record FindingCard(
                             .thenComparing(each -> each.run.request().faults().size())
                             .thenComparing(each -> each.run.duration()));
             CampaignRun representative = best.run;
-            Decision decision = best.decision;
+            Finding decision = best.decision;
             String id = decision.id();
             List<Occurrence> group = all.stream()
                     .filter(each -> each.run.target().equals(representative.target()))
@@ -171,15 +170,14 @@ public record FindingCard(
     }
 
     /** A new violation has one card for all environments of its build, including lock-step. */
-    private static List<Object> keyOf(CampaignRun run, Decision decision) {
+    private static List<Object> keyOf(CampaignRun run, Finding decision) {
         boolean proven =
                 decision.status() == Status.NEW && decision.failure().comparison() instanceof ReferenceEvidence.Sampled;
         return proven ? List.of(run.bugOf(decision)) : List.of(decision.id(), run.target(), decision.status());
     }
 
     /** Returns the card that the run has stored, with what only the campaign knows. */
-    private static Failure.Card card(
-            Path directory, CampaignRun run, Decision decision, String builds, String command) {
+    private static Failure.Card card(Path directory, CampaignRun run, Finding decision, String builds, String command) {
         Optional<Failure.Card> stored = run.explanation().cards().stream()
                 .filter(card -> card.id().equals(decision.id()))
                 .findFirst();

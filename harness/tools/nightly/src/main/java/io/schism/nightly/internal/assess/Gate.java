@@ -7,7 +7,6 @@ import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.time.LocalDate;
@@ -32,9 +31,9 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
     }
 
     /** Returns one decision for each fingerprint of a run; for a canary, only of system failures. */
-    public List<Decision> decide(CampaignRun run) {
+    public List<Finding> decide(CampaignRun run) {
         return baseline.decide(
-                run.target(),
+                run.tested(),
                 !run.explanation().build().custom(),
                 run.execution().verifiedFaults(),
                 Failure.chronological(run.unexpectedFailures()),
@@ -42,29 +41,22 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
     }
 
     /** Returns the id of a decision on a run, with the {@linkplain KnownBug#caveat caveat} of its baseline entry. */
-    public String label(Decision decision, CampaignRun run) {
+    public String label(Finding decision, CampaignRun run) {
         return baseline.find(decision.id())
                 .map(entry -> entry.withCaveat(
                         decision.id(), run.explanation().build().version()))
                 .orElse(decision.id());
     }
 
-    private List<Finding> findings(CampaignRun run) {
-        return decide(run).stream()
-                .map(it -> Finding.of(
-                        it.id(), run.tested(), it.status(), it.reason(), it.failures(), it.hasConsequences()))
-                .toList();
-    }
-
     /** Returns why the accepted failures of a run may hide others. */
     private Optional<Problem> doubt(CampaignRun run) {
-        return Judge.doubt(findings(run), run.execution().failedFast()).map(Problem::shortfall);
+        return Judge.doubt(decide(run), run.execution().failedFast()).map(Problem::shortfall);
     }
 
     /** Returns the {@linkplain CampaignRun#status status} of a run, but not {@code invalid} if all is accepted. */
     public String status(CampaignRun run) {
-        List<Finding> findings = Stream.concat(findings(run).stream(), run.oldFindings().stream())
-                .toList();
+        List<Finding> findings =
+                Stream.concat(decide(run).stream(), run.oldFindings().stream()).toList();
         List<Problem> problems =
                 Stream.concat(run.problems().stream(), doubt(run).stream()).toList();
         return findings.isEmpty()
@@ -88,10 +80,10 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
      *
      * @param undecided the anomaly and the known bug of each failure that a search has left undecided
      */
-    public record Ruling(List<Decision> decisions, List<String> undecided) {
+    public record Ruling(List<Finding> decisions, List<String> undecided) {
         /** Returns whether a failure is new or undecided. */
         public boolean rejects() {
-            return !decisions.stream().allMatch(Decision::passes) || !undecided.isEmpty();
+            return !decisions.stream().allMatch(Finding::passes) || !undecided.isEmpty();
         }
 
         /** Names the failures that the baseline does not accept. */
@@ -99,7 +91,7 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
             return Stream.concat(
                     decisions.stream()
                             .filter(decision -> decision.status() != Status.ACCEPTED)
-                            .map(Decision::id),
+                            .map(Finding::id),
                     undecided.stream());
         }
     }

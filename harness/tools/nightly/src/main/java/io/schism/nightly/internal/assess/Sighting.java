@@ -8,7 +8,6 @@ import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.nightly.internal.store.Diagnoses;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.Needs;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
@@ -50,7 +49,7 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
     record Precedent(String system, boolean otherSettings, String bug, List<Anomaly> anomalies) {}
 
     /** Completes the finding of those failures of a run that share an id with what the run has diagnosed. */
-    static Sighting decided(Path campaign, CampaignRun run, Decision decision) {
+    static Sighting decided(Path campaign, CampaignRun run, Finding decision) {
         List<Failure> worstFirst = decision.failures().stream()
                 .sorted(Comparator.comparing(failure -> ClientHarm.of(Diagnoses.effectOf(run, failure))))
                 .toList();
@@ -58,15 +57,8 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
                 .map(failure -> Diagnoses.effectOf(run, failure))
                 .toList();
         Harm harm = ClientHarm.rankOf(effects.get(0));
-        Finding diagnosed = Finding.of(
-                        decision.id(),
-                        run.tested(),
-                        decision.status(),
-                        decision.reason(),
-                        decision.failures(),
-                        decision.hasConsequences())
-                .restated(
-                        decision.status(), harm, decision.failures(), effects, 1, Diagnoses.of(run, worstFirst.get(0)));
+        Finding diagnosed = decision.restated(
+                decision.status(), harm, decision.failures(), effects, 1, Diagnoses.of(run, worstFirst.get(0)));
         return new Sighting(campaign, run, diagnosed.at(decision.id(), run.tested(), RunLinks.schedule(run)));
     }
 

@@ -11,9 +11,9 @@ import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ChangeReport.Difference;
 import io.schism.results.spi.comparison.ChangeReport.Fix;
 import io.schism.results.spi.report.ChangeAnswer;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ public record TargetChange(
         return runs.stream()
                 .flatMap(run -> gate.decide(run).stream())
                 .filter(decision -> decision.status() == Status.NEW)
-                .map(Decision::id)
+                .map(Finding::id)
                 .distinct()
                 .toList();
     }

@@ -4,10 +4,10 @@ import io.schism.base.spi.text.Formats;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.nightly.internal.store.Rollouts;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.verdict.Decision;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,7 +56,7 @@ public record UpgradeAnswer(
                 .filter(run -> run.rehearsal() && run.target().equals(target))
                 .toList();
         List<CampaignRun> passed = rehearsals.stream()
-                .filter(run -> !run.inconclusive() && gate.decide(run).stream().allMatch(Decision::passes))
+                .filter(run -> !run.inconclusive() && gate.decide(run).stream().allMatch(Finding::passes))
                 .toList();
         return new UpgradeAnswer(
                 target,
@@ -70,7 +70,7 @@ public record UpgradeAnswer(
                 rehearsals.stream()
                         .flatMap(run -> gate.decide(run).stream())
                         .filter(decision -> !decision.passes())
-                        .map(Decision::id)
+                        .map(Finding::id)
                         .distinct()
                         .toList(),
                 only(bugs, upgrade.from(), upgrade.to()),

@@ -13,11 +13,11 @@ import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.FullDisk;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.store.OwnedRun;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.Decision;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -287,7 +287,7 @@ public final class DiskBudget {
         for (CampaignRun run : campaignDirectory.runs()) {
             boolean first = kept.addAll(gate.decide(run).stream()
                     .filter(decision -> !decision.passes())
-                    .map(Decision::id)
+                    .map(Finding::id)
                     .toList());
             if (!first) {
                 releaseData(run);

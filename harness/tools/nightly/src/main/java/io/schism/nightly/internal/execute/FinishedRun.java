@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.execute;
 
-import io.schism.checkers.CheckResult;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.core.spi.plugin.Plugins;
@@ -19,9 +19,9 @@ import io.schism.nightly.internal.store.RunExecution;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
-import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.Needs;
@@ -31,7 +31,6 @@ import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Files;
@@ -59,9 +58,6 @@ record FinishedRun(
         List<Failure> printed,
         Optional<ReplayCounts> replay,
         Optional<SearchCounts> searched) {
-    /** The part of the output of {@code test --json} that a run may not have stored. */
-    record PrintedFailures(List<Failure> failures) {}
-
     /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
     record ReplayCounts(long failed) {}
 
@@ -79,7 +75,7 @@ record FinishedRun(
         try {
             Optional<RunDirectory> stored =
                     Optional.ofNullable(outcome.directory()).map(RunStore::open);
-            Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
+            Optional<Observed> result = stored.flatMap(RunDirectory::readObserved);
             if (result.isPresent()) {
                 failures = ownFailures(stored.orElseThrow());
             }
@@ -101,7 +97,7 @@ record FinishedRun(
 
     private CampaignRun read(
             Optional<RunDirectory> stored,
-            Optional<CheckResult> result,
+            Optional<Observed> result,
             List<Failure> failures,
             Optional<String> incomplete,
             CampaignDirectory campaign,
@@ -112,12 +108,13 @@ record FinishedRun(
         stored.ifPresent(initial::requireUsedBy);
         search.ifPresent(
                 found -> builds.reference().requireDigest(found.reference().sha256()));
-        Map<String, Double> metrics = new HashMap<>(CampaignMetrics.of(result.orElse(null)));
+        Map<String, Double> metrics =
+                new HashMap<>(CampaignMetrics.of(result.map(Observed::checks).orElse(null)));
         if (planned.rehearsal()) {
             stored.ifPresent(run -> metrics.putAll(Rollouts.metrics(
                     run.readInfo().map(RunInfo::softwareVersion).orElse(""),
                     run.readFaults(),
-                    AvailabilityMetrics.in(result.orElse(null)))));
+                    AvailabilityMetrics.in(result.map(Observed::checks).orElse(null)))));
         }
         search.map(ReferenceComparison::episodes)
                 .or(() -> searched.map(SearchCounts::episodes))
@@ -147,7 +144,7 @@ record FinishedRun(
                         failures,
                         incomplete,
                         stored.isPresent(),
-                        result.map(RunScope::of).orElse(Scope.EMPTY)),
+                        result.map(Observed::scope).orElse(Scope.EMPTY)),
                 stored.filter(found -> !(purpose instanceof Purpose.Canary))
                         .map(found -> Explanation.of(
                                 found,
@@ -155,22 +152,22 @@ record FinishedRun(
                                         .filter(_ -> !initial.sha256().isEmpty())))
                         .map(found -> diagnosed(found, stored.get(), result, failures, plugins))
                         .orElse(Explanation.NONE)
-                        .withObstacles(result.map(Assessment::obstacles).orElse(List.of())));
+                        .withObstacles(result.map(Observed::obstacles).orElse(List.of())));
         return search.map(run::withSearch).orElse(run);
     }
 
     private Explanation diagnosed(
             Explanation explanation,
             RunDirectory run,
-            Optional<CheckResult> result,
+            Optional<Observed> result,
             List<Failure> failures,
             Plugins plugins) {
         return run.readInfo()
                 .flatMap(info -> plugins.findSystem(info.system())
                         .map(system -> new RunDiagnoses(system, options, info, run.readFaults())))
                 .map(diagnoses -> explanation.withDiagnoses(
-                        diagnoses.of(failures, result, searched.map(SearchCounts::needs)),
-                        result.map(diagnoses::excused).orElse(List.of())))
+                        diagnoses.of(run.withEvidence(failures), searched.map(SearchCounts::needs)),
+                        result.map(Observed::checks).map(diagnoses::excused).orElse(List.of())))
                 .orElse(explanation);
     }
 
@@ -206,17 +203,16 @@ record FinishedRun(
     }
 
     /** Returns why the run did not test all that it was to. */
-    private Optional<String> incomplete(Optional<CheckResult> result, List<Failure> failures) {
+    private Optional<String> incomplete(Optional<Observed> result, List<Failure> failures) {
         if (result.isEmpty()) {
             return Optional.of("the run stored no verdict");
         }
-        if (RunScope.lacksOnlyMeasurements(result.get())) {
+        if (result.get().lacksOnlyMeasurements()) {
             return Optional.empty(); // another run of the campaign can measure the limit
         }
         // Doubts about accepted failures depend on the baseline, so the gate derives them anew.
         boolean dependsOnBaseline = replay.isEmpty() && !failures.isEmpty();
-        return Assessment.of(result.get())
-                .incompleteReason()
+        return Judge.gap(result.get())
                 .or(() -> Optional.of(outcome.reason())
                         .filter(reason -> outcome.verdict() == Verdict.UNKNOWN && !dependsOnBaseline));
     }

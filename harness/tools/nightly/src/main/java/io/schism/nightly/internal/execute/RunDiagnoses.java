@@ -57,21 +57,21 @@ final class RunDiagnoses {
     /**
      * Returns the diagnoses of failures, by {@link Diagnoses#keyOf their keys}.
      *
-     * @param result the result of the run's checkers
+     * @param failures with their evidence
      * @param ofSchedule what the reproducer has, if the run is a search
      */
-    Map<String, Diagnosis> of(List<Failure> failures, Optional<CheckResult> result, Optional<Needs> ofSchedule) {
+    Map<String, Diagnosis> of(List<Failure> failures, Optional<Needs> ofSchedule) {
         return failures.stream()
                 .collect(Collectors.toMap(
                         Diagnoses::keyOf,
-                        failure -> diagnose(effectOf(failure, result), failure.bug(), failure.time(), ofSchedule),
+                        failure -> diagnose(effectOf(failure), failure.bug(), failure.time(), ofSchedule),
                         (first, later) -> first));
     }
 
     /** A history that is not linearizable has one anomaly, and only its evidence tells what a client saw. */
-    private static Anomaly effectOf(Failure failure, Optional<CheckResult> result) {
-        Optional<String> label = result.filter(any -> failure.anomaly().equals(Anomaly.NONLINEARIZABLE))
-                .flatMap(failure::evidenceIn)
+    private static Anomaly effectOf(Failure failure) {
+        Optional<String> label = Optional.ofNullable(failure.evidence())
+                .filter(_ -> failure.anomaly().equals(Anomaly.NONLINEARIZABLE))
                 .map(Evidence::label);
         return Stream.of(Anomaly.LOST_WRITE, Anomaly.STALE_READ)
                 .filter(effect -> label.equals(Optional.of(effect.label())))

@@ -17,12 +17,13 @@ import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.Purpose;
 import io.schism.nightly.internal.triage.Triage;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.store.VerdictFormats;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,8 +146,8 @@ final class RunRecorder {
         List<Failure> printed =
                 planned.exploration() || purpose instanceof Purpose.Regression || outcome.directory() == null
                         ? List.of()
-                        : process.printed(FinishedRun.PrintedFailures.class)
-                                .map(FinishedRun.PrintedFailures::failures)
+                        : process.printed(VerdictFormats.PrintedFailures.class)
+                                .map(VerdictFormats.PrintedFailures::read)
                                 .orElse(List.of());
         FinishedRun finished = new FinishedRun(
                 purpose,
@@ -230,7 +231,7 @@ final class RunRecorder {
             progress.accept("        " + run.outcome());
             return run;
         }
-        for (Decision decision : gate.decide(run)) {
+        for (Finding decision : gate.decide(run)) {
             progress.accept("        " + decision.status().id() + " " + gate.label(decision, run) + ": "
                     + decision.failure().message()
                     + (decision.passes()

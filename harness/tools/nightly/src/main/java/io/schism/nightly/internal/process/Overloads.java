@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.process;
 
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -35,11 +34,8 @@ public record Overloads(List<Instant> samples) {
         try {
             RunDirectory run = RunStore.open(directory);
             Optional<Instant> origin = run.readInfo().flatMap(info -> Optional.ofNullable(info.origin()));
-            List<Evidence> violations = run.readVerdict().map(Failure::invalidParts).orElse(List.of()).stream()
-                    .filter(part -> part.checker().equals(failure.checker()))
-                    .flatMap(CheckResult::allEvidence)
-                    .filter(violation -> violation.anomaly().equals(failure.anomaly()))
-                    .toList();
+            List<Evidence> violations =
+                    run.readChecks().stream().flatMap(failure::candidatesIn).toList();
             return origin.isPresent()
                     && violations.size() >= Math.max(1, failure.count())
                     && violations.stream().allMatch(violation -> coincidesWith(violation, origin.get()));

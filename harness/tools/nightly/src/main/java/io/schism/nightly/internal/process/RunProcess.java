@@ -6,7 +6,6 @@ import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.Inherited;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.secret.Secrets;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.format.ResumeFiles;
@@ -14,6 +13,7 @@ import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.FullDisk;
 import io.schism.nightly.internal.store.StoredTests;
 import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -388,10 +388,7 @@ public final class RunProcess implements Runner {
                     runs.toRealPath().relativize(latest.get().path().toRealPath()));
             boolean failsFast = startedRun.test().find(TestKey.FAIL_FAST).orElse(false);
             Optional<String> violation = concluded
-                    ? latest.get()
-                            .readVerdict()
-                            .filter(result -> result.verdict() == Verdict.INVALID)
-                            .map(CheckResult::reason)
+                    ? latest.get().readObserved().filter(Observed::failed).map(Observed::describe)
                     : StoredRun.announcements(latest.get()).stream()
                             .findFirst()
                             .map(first -> first + ", and the run ended without a verdict; run schism check on it");

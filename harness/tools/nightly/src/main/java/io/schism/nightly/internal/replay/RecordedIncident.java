@@ -14,6 +14,7 @@ import io.schism.nemesis.spi.Coverage;
 import io.schism.nightly.internal.process.SharingRules;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.Expectation;
 import io.schism.results.spi.spec.FaultPlan;
@@ -166,7 +167,7 @@ public final class RecordedIncident {
                 .toList();
         this.timeLimit = info.test().get(TestKey.TIME_LIMIT).toNanos();
         this.failedFast = run.failedFast();
-        CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict"));
+        CheckResult result = run.readChecks().orElse(Observed.NO_CHECKS);
         Optional<StatisticsMetrics> statistics = StatisticsMetrics.in(result);
         this.latency = statistics
                 .flatMap(metrics -> Optional.ofNullable(metrics.all().latencyMs()))
@@ -180,7 +181,7 @@ public final class RecordedIncident {
         // A restarted node shows its damage only once it serves again.
         this.maxTail = Math.max(MAX_TAIL, sinceStart(info, info.origin()).toNanos());
         List<Failure> failures = Failure.chronological(
-                run.readFailures().stream().filter(selected).toList());
+                run.withEvidence(run.readFailures().stream().filter(selected).toList()));
         Map<String, List<Failure>> groups = new LinkedHashMap<>(Fingerprint.group(target, failures));
         // An anomaly that follows an accepted divergence is sought by its own id.
         failures.stream()
@@ -192,7 +193,7 @@ public final class RecordedIncident {
                         entry -> !entry.getValue().get(0).bug().isEmpty()));
         Optional<Failure> failure = group.map(entry -> entry.getValue().get(0));
         this.id = group.map(Map.Entry::getKey).orElse("");
-        this.evidence = failure.flatMap(found -> found.evidenceIn(result));
+        this.evidence = failure.map(Failure::evidence);
         this.violation = group.stream()
                 .flatMap(entry -> entry.getValue().stream())
                 .flatMapToLong(each -> each.time().stream())

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.replay;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -14,6 +15,7 @@ import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nightly.internal.process.RunProcess;
 import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.spec.Expectation;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
@@ -21,7 +23,6 @@ import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -184,12 +185,13 @@ public final class RunReplay implements Replayer.Recording {
 
     private Trial assess(ProcessOutcome outcome, Optional<String> loss) {
         Optional<RunDirectory> stored = Optional.ofNullable(outcome.directory()).map(RunStore::open);
-        Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
+        Optional<Observed> result = stored.flatMap(RunDirectory::readObserved);
         Verdict verdict = Objects.requireNonNullElse(outcome.verdict(), Verdict.UNKNOWN);
         if (result.isEmpty()) {
             return trial(Finding.INCONCLUSIVE, verdict.and(Verdict.UNKNOWN), outcome.reason(), List.of(), stored);
         }
-        List<Difference> differences = differences(stored.orElseThrow(), result.get());
+        List<Difference> differences =
+                differences(stored.orElseThrow(), result.get().checks());
         Optional<Failure> found = stored.orElseThrow().readFailures().stream()
                 .filter(reproducer::isReproducedBy)
                 .findFirst();
@@ -200,7 +202,7 @@ public final class RunReplay implements Replayer.Recording {
                 .filter(Difference::decisive)
                 .map(difference -> "the replay diverged: " + difference.description())
                 .findFirst()
-                .or(() -> Assessment.of(result.get()).incompleteReason())
+                .or(() -> Judge.gap(result.get()))
                 .or(() -> Optional.of(outcome.reason()).filter(reason -> verdict == Verdict.UNKNOWN))
                 .or(() -> loss);
         if (verdict == Verdict.INVALID) {
@@ -223,7 +225,7 @@ public final class RunReplay implements Replayer.Recording {
         return trial(
                 found.isPresent() ? Finding.FAILED : Finding.PASSED,
                 verdict,
-                result.get().verdict() == Verdict.VALID ? "no violation" : outcome.reason(),
+                result.get().failed() ? outcome.reason() : "no violation",
                 differences,
                 stored);
     }
@@ -289,7 +291,7 @@ public final class RunReplay implements Replayer.Recording {
                 .ifPresent(directory -> summary.add("report  " + directory.reportFile()));
         Map<String, Object> details = new LinkedHashMap<>();
         card.ifPresent(found -> details.put("id", found.id()));
-        run.flatMap(RunDirectory::readVerdict)
+        run.flatMap(RunDirectory::readChecks)
                 .ifPresent(result -> details.put(CONDITIONS, RecordedIncident.conditionsIn(result)));
         return new Trial(finding, verdict, reason, divergence, run.map(RunDirectory::path), summary, details);
     }

@@ -13,7 +13,7 @@ import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.JunitXml.Case;
 import io.schism.results.spi.report.JunitXml.CaseStatus;
 import io.schism.results.spi.report.OpeningText;
-import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.time.Duration;
@@ -98,11 +98,11 @@ final class CampaignJunit {
         for (CampaignRun run : runs.stream()
                 .sorted(Comparator.comparing(candidate -> !gate.rejects(candidate)))
                 .toList()) {
-            List<Decision> failures = gate.decide(run).stream()
+            List<Finding> failures = gate.decide(run).stream()
                     .filter(decision -> selected.test(decision.failure()))
                     .toList();
             StringBuilder lines = new StringBuilder();
-            for (Decision decision : failures) {
+            for (Finding decision : failures) {
                 String line = decision.id() + ": " + decision.failure().message();
                 if (decision.status() == Status.NEW) {
                     rejected.add(line);

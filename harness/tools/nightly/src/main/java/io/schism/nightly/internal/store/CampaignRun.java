@@ -15,7 +15,6 @@ import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
@@ -180,7 +179,7 @@ public record CampaignRun(
     }
 
     /** Returns what one of its failures has in common with the same failure of its build in other environments. */
-    public String bugOf(Decision decision) {
+    public String bugOf(Finding decision) {
         String id = decision.failures().stream()
                 .filter(failure -> Fingerprint.of(target(), failure).equals(decision.id()))
                 .findFirst()

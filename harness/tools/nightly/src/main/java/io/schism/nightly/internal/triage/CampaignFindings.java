@@ -11,7 +11,6 @@ import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.store.StoredJson;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import io.schism.results.spi.verdict.Status;
 import java.time.Instant;
@@ -78,7 +77,7 @@ public final class CampaignFindings {
 
     private static Stream<FailureTally> talliesOf(CampaignRun run, Gate gate) {
         List<FailureTally> found = new ArrayList<>();
-        for (Decision decision : gate.decide(run)) {
+        for (Finding decision : gate.decide(run)) {
             found.add(FailureTally.of(
                     run.target(),
                     idOf(decision),
@@ -100,7 +99,7 @@ public final class CampaignFindings {
         return found.stream();
     }
 
-    private static String idOf(Decision decision) {
+    private static String idOf(Finding decision) {
         return Fingerprint.compared(decision.id(), decision.failure());
     }
 
@@ -122,7 +121,7 @@ public final class CampaignFindings {
     }
 
     /** Returns whether no earlier run of these findings had a failure with the same status. */
-    public boolean isFirst(CampaignRun run, Decision decision) {
+    public boolean isFirst(CampaignRun run, Finding decision) {
         Instant first = find(run, idOf(decision))
                 .map(tally -> tally.first().get(decision.status()))
                 .orElse(Instant.MAX);
@@ -149,7 +148,7 @@ public final class CampaignFindings {
             return completed(run);
         }
         CampaignRun decided = run;
-        for (Decision decision : gate.decide(run)) {
+        for (Finding decision : gate.decide(run)) {
             Optional<FailureTally> tally = find(run, idOf(decision));
             if (tally.isPresent() && decision.failure().comparison() instanceof Sampled stored) {
                 Sampled evidence = decide(stored, tally.get(), ReferenceTrials.namesBug(decision.failure()));

@@ -7,10 +7,10 @@ import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ final class ReferenceBuild {
 
     /** A failure of the tested build that is looked for in replays. */
     record Sought(String id, Failure failure) {
-        static Sought of(Decision decision) {
+        static Sought of(Finding decision) {
             return new Sought(decision.id(), decision.failure());
         }
 

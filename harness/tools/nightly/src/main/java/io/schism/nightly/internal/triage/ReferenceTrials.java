@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.triage;
 
-
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
@@ -19,13 +18,13 @@ import io.schism.nightly.internal.replay.RunReproducer;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.triage.ReferenceBuild.Sought;
 import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.StoredJson;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
@@ -69,7 +68,7 @@ public final class ReferenceTrials {
         int nextOrdinal();
 
         /** Returns the failures of a replay that neither the baseline nor a known bug of a release covers. */
-        List<Decision> uncovered(ReplayedRun replay);
+        List<Finding> uncovered(ReplayedRun replay);
 
         /** Returns the runs of the campaign so far. */
         List<CampaignRun> runs();
@@ -145,7 +144,7 @@ public final class ReferenceTrials {
      * Adds a failure of the run, for which all further replays count. It keeps its trials from before an
      * interruption.
      */
-    void add(Decision decision) {
+    void add(Finding decision) {
         ReferenceEvidence.Sampled soFar = plan.isPresent()
                         && decision.failure().comparison() instanceof ReferenceEvidence.Sampled stored
                         && stored.played() > 0
@@ -182,9 +181,9 @@ public final class ReferenceTrials {
     }
 
     /** Takes over what the campaign has decided, from these trials and those of its other runs. */
-    void follow(List<Decision> decisions) {
+    void follow(List<Finding> decisions) {
         for (Suspect suspect : suspects) {
-            for (Decision decision : decisions) {
+            for (Finding decision : decisions) {
                 if (suspect.sought.is(decision.id(), decision.failure())
                         && decision.failure().comparison() instanceof ReferenceEvidence.Sampled decided) {
                     suspect.evidence = decided;
@@ -340,7 +339,7 @@ public final class ReferenceTrials {
 
     /** A failure that only a replay on the tested build has shown counts like one of the run itself. */
     private void addFurtherFailures(ReplayedRun replay) {
-        for (Decision further : context.uncovered(replay)) {
+        for (Finding further : context.uncovered(replay)) {
             if (!decidedByTrials(Sought.of(further))
                     && suspects.stream().noneMatch(known -> known.sought.is(further.id(), further.failure()))) {
                 RunDirectory source = RunStore.open(replay.directory().orElseThrow());

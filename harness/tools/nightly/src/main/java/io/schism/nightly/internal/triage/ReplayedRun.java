@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.triage;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -9,12 +9,11 @@ import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.process.RunProcess;
 import io.schism.nightly.internal.process.Runner;
 import io.schism.nightly.internal.store.CampaignRun;
-import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +26,7 @@ import java.util.function.Predicate;
  * @param failures its failures
  * @param excused the broken rules of Raft that were excused as known bugs of a release
  * @param incomplete why the absence of a failure proves nothing; empty if the whole run was checked
- * @param obstacles the {@linkplain Assessment#obstacles ids} of what kept its checkers from deciding
+ * @param obstacles the {@linkplain Observed#obstacles ids} of what kept its checkers from deciding
  * @param unmeasured whether it is incomplete only because a limit has no measurement
  */
 record ReplayedRun(
@@ -52,7 +51,7 @@ record ReplayedRun(
         }
         Optional<RunDirectory> stored = Optional.ofNullable(outcome.directory()).map(RunStore::open);
         stored.ifPresent(build::requireUsedBy);
-        return stored.flatMap(run -> run.readVerdict().map(result -> of(run, result)))
+        return stored.flatMap(run -> run.readObserved().map(result -> of(run, result)))
                 .orElseGet(() -> withoutVerdict(outcome));
     }
 
@@ -70,9 +69,9 @@ record ReplayedRun(
                 false);
     }
 
-    private static ReplayedRun of(RunDirectory run, CheckResult result) {
+    private static ReplayedRun of(RunDirectory run, Observed result) {
         List<Failure> excused =
-                result.find(ProtocolReport.NAME).flatMap(part -> part.details(ProtocolReport.class)).stream()
+                result.checks().find(ProtocolReport.NAME).flatMap(part -> part.details(ProtocolReport.class)).stream()
                         .flatMap(report -> report.findings().stream())
                         .flatMap(finding -> finding
                                 .knownBug()
@@ -88,9 +87,9 @@ record ReplayedRun(
                 Optional.of(run.path()),
                 Failure.chronological(run.readFailures()),
                 excused,
-                Assessment.of(result).incompleteReason(),
-                Assessment.obstacles(result),
-                RunScope.lacksOnlyMeasurements(result));
+                Judge.gap(result),
+                result.obstacles(),
+                result.lacksOnlyMeasurements());
     }
 
     /** Returns whether it has checked enough to show such a failure. */

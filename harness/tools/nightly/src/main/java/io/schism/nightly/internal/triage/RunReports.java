@@ -7,12 +7,12 @@ import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.assess.RunLinks;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
@@ -54,7 +54,7 @@ public record RunReports(Plugins plugins, CampaignDirectory campaign, Consumer<S
     }
 
     private static List<Status> statuses(CampaignRun run, Gate gate) {
-        return gate.decide(run).stream().map(Decision::status).toList();
+        return gate.decide(run).stream().map(Finding::status).toList();
     }
 
     /** A run tolerates the known bugs of the reference in any build, unless the user's entry bounds them. */

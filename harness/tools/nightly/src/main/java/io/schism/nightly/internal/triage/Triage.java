@@ -22,13 +22,15 @@ import io.schism.nightly.internal.plan.Rerun;
 import io.schism.nightly.internal.process.Runner;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.TestTarget;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Files;
@@ -172,9 +174,9 @@ public final class Triage {
     /** Returns a real-time run with what is known without trials about its violations. */
     public CampaignRun presume(CampaignRun run, CampaignTarget target, Gate gate) {
         List<String> known = new Gate(referenceOf(target).knownBugs(), gate.today(), 0)
-                .decide(run).stream().filter(Decision::passes).map(Decision::id).toList();
+                .decide(run).stream().filter(Finding::passes).map(Finding::id).toList();
         CampaignRun presumed = run;
-        for (Decision decision : gate.decide(run)) {
+        for (Finding decision : gate.decide(run)) {
             if (decision.failure().exceedsLimit()
                     || (!target.builds().hasReference() && !known.contains(decision.id()))) {
                 continue;
@@ -336,7 +338,7 @@ public final class Triage {
     /** Returns the run without any entry whose reproducer passes. */
     private CampaignRun verifyEntries(CampaignRun recorded, Gate gate) {
         CampaignRun run = recorded;
-        for (Decision decision : gate.decide(recorded)) {
+        for (Finding decision : gate.decide(recorded)) {
             Optional<ReferenceEvidence> revised =
                     decision.passes() ? lapse(run, decision.id(), gate.baseline()) : Optional.empty();
             if (revised.isPresent()) {
@@ -389,7 +391,7 @@ public final class Triage {
     }
 
     private Optional<ReferenceTrials> startTrials(CampaignRun run, Gate gate) {
-        List<Decision> undecided = gate.decide(run).stream()
+        List<Finding> undecided = gate.decide(run).stream()
                 .filter(decision -> decision.status() != Status.ACCEPTED
                         && decision.failure().comparison() instanceof ReferenceEvidence.Sampled evidence
                         && ReferenceTrials.needsTrials(decision.failure(), evidence))
@@ -402,7 +404,7 @@ public final class Triage {
         }
         beforeComparison.run();
         progress.accept("        replaying it on both builds, to decide "
-                + undecided.stream().map(Decision::id).collect(Collectors.joining(", ")));
+                + undecided.stream().map(Finding::id).collect(Collectors.joining(", ")));
         try {
             FailingRun subject = FailingRun.open(
                     plugins,
@@ -501,15 +503,15 @@ public final class Triage {
         }
 
         @Override
-        public List<Decision> uncovered(ReplayedRun replay) {
+        public List<Finding> uncovered(ReplayedRun replay) {
             Optional<RunDirectory> stored = replay.directory().map(RunStore::open);
             List<FaultPeriod> faults = stored.map(RunDirectory::readFaults).orElse(List.of());
-            boolean release = stored.flatMap(RunDirectory::readInfo)
-                    .filter(info -> KnownBugs.isRelease(info.versions()))
-                    .isPresent();
-            return covered
-                    .decide(target.name(), release, Baseline.verifiedLabels(faults), replay.failures(), today)
-                    .stream()
+            Optional<RunInfo> info = stored.flatMap(RunDirectory::readInfo);
+            boolean release =
+                    info.filter(run -> KnownBugs.isRelease(run.versions())).isPresent();
+            TestTarget tested =
+                    info.map(run -> TestTarget.of(target.name(), run)).orElse(TestTarget.ofHistory(target.name()));
+            return covered.decide(tested, release, Baseline.verifiedLabels(faults), replay.failures(), today).stream()
                     .filter(decision ->
                             !decision.passes() && !decision.failure().exceedsLimit())
                     .toList();

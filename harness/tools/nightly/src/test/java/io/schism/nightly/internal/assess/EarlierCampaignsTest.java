@@ -18,7 +18,6 @@ import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
@@ -243,7 +242,7 @@ class EarlierCampaignsTest {
                         new ReferenceComparison.Build("etcd", "", true, ""), 50, 0, 0, 0, List.of(old), List.of()));
     }
 
-    private static List<String> statuses(List<Decision> decisions) {
+    private static List<String> statuses(List<Finding> decisions) {
         return decisions.stream().map(each -> each.id() + " " + each.status()).toList();
     }
 

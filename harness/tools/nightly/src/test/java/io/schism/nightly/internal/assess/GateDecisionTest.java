@@ -6,15 +6,15 @@ import static io.schism.nightly.internal.store.SampleRuns.LOST;
 import static io.schism.nightly.internal.store.SampleRuns.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
-import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.time.LocalDate;
 import java.util.List;
@@ -34,15 +34,23 @@ class GateDecisionTest {
     void decidesOnEachFailureOfARun() {
         assertThat(gate.decide(run(1, "", LEASE, LOST)))
                 .containsExactly(
-                        new Decision("lease-bug", Status.ACCEPTED, "reported", List.of(LEASE), false),
-                        new Decision("ceeb4b8d", Status.NEW, "not in the baseline", List.of(LOST), false));
+                        Finding.of(
+                                "lease-bug", run(1, "").tested(), Status.ACCEPTED, "reported", List.of(LEASE), false),
+                        Finding.of(
+                                "ceeb4b8d",
+                                run(1, "").tested(),
+                                Status.NEW,
+                                "not in the baseline",
+                                List.of(LOST),
+                                false));
         assertThat(gate.decide(run(0, "", LOST))).as("the canary").isEmpty();
     }
 
     @Test
     void appliesTheBaselineToTheCrashOfACanary() {
         assertThat(gate.decide(run(0, "", LOST, CRASH)))
-                .containsExactly(new Decision("crash-bug", Status.ACCEPTED, "reported", List.of(CRASH), false));
+                .containsExactly(Finding.of(
+                        "crash-bug", run(0, "").tested(), Status.ACCEPTED, "reported", List.of(CRASH), false));
         assertThat(Fingerprint.of("canary, etcd, shard-1", CRASH.causedBy("")))
                 .isEqualTo(Fingerprint.of("canary, etcd", CRASH.causedBy("")));
     }
@@ -52,8 +60,9 @@ class GateDecisionTest {
         Failure other = new Failure("lease", Anomaly.of("early"), "lease-bug", 3, "");
 
         assertThat(gate.decide(run(1, "", LEASE, other)))
-                .containsExactly(new Decision(
+                .containsExactly(Finding.of(
                         "lease-bug",
+                        run(1, "").tested(),
                         Status.NEW,
                         "the baseline accepts this only up to 5 violations per run",
                         List.of(LEASE, other),
@@ -76,7 +85,7 @@ class GateDecisionTest {
 
     @Test
     void failingFastMattersOnlyAtAnAcceptedFailure() {
-        assertThat(gate.assess(run(1, "", true, LEASE)).incomplete()).isEqualTo(RunVerdict.STOPPED_AT_ACCEPTED);
+        assertThat(gate.assess(run(1, "", true, LEASE)).incomplete()).isEqualTo(Judge.STOPPED_AT_ACCEPTED);
         assertThat(List.of(run(1, "", true, LOST), run(0, "", true, LOST), run(1, "no memory", true, LEASE)))
                 .allMatch(run -> gate.assess(run).equals(run));
     }

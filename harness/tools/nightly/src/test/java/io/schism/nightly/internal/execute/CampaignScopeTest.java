@@ -11,11 +11,12 @@ import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.MergedCampaign;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Omission.Cause;
-import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeItem.Kind;
+import io.schism.results.spi.store.CheckerList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -272,7 +273,7 @@ class CampaignScopeTest {
 
     private void runsHave(ScopeItem... items) {
         campaign.measurements =
-                RunScope.add(CheckResult.valid("clients", ""), Scope.of(items)).parts();
+                CheckerList.of(Observed.of(CheckResult.valid("clients", "")).withScope(Scope.of(items)));
     }
 
     private void runsCheck(Guarantee... guarantees) {

@@ -65,9 +65,7 @@ class RunDiagnosesTest {
                 Anomaly.NONLINEARIZABLE, "Gone.", "", List.of(), Map.of("anomalyLabel", "Lost write"), null);
         CheckResult result = CheckResult.invalid("linear", "Gone.", Map.of(), List.of(evidence));
 
-        assertThat(diagnoses(Map.of())
-                        .of(Failure.in(result), Optional.of(result), Optional.empty())
-                        .values())
+        assertThat(diagnoses(Map.of()).of(Failure.in(result), Optional.empty()).values())
                 .extracting(Diagnosis::leadsTo)
                 .containsExactly(Anomaly.LOST_WRITE);
     }
@@ -100,10 +98,9 @@ class RunDiagnosesTest {
                 List.of(),
                 time,
                 false,
-                new ReferenceEvidence.SameBuild());
-        return diagnoses(settings)
-                .of(List.of(failure), Optional.empty(), Optional.empty())
-                .get(Diagnoses.keyOf(failure));
+                new ReferenceEvidence.SameBuild(),
+                null);
+        return diagnoses(settings).of(List.of(failure), Optional.empty()).get(Diagnoses.keyOf(failure));
     }
 
     private static FaultPeriod fault(String family, long from, long to, boolean verified) {

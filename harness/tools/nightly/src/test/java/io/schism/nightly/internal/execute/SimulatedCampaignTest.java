@@ -416,8 +416,7 @@ class SimulatedCampaignTest {
                         plannedRun().resolve("trials/runs"))
                 .stream()
                 .collect(Collectors.groupingBy(
-                        trial ->
-                                RunStore.open(trial).readVerdict().orElseThrow().verdict(),
+                        trial -> RunStore.open(trial).readChecks().orElseThrow().verdict(),
                         Collectors.mapping(trial -> Files.exists(trial.resolve("history.jsonl")), Collectors.toSet())));
         assertThat(hasHistory)
                 .isEqualTo(Map.of(

@@ -2,15 +2,17 @@ package io.schism.nightly.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.format.StoredSamples;
 import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +90,11 @@ class RunProcessTest {
         Files.createFile(path.resolve("history.jsonl"));
         Files.createSymbolicLink(directory.resolve("runs/latest"), Path.of("set/a"));
         RunDirectory run = RunStore.open(path);
-        run.writeVerdict(RunVerdict.of(CheckResult.of("set", verdict, "because", Map.of())), List.of());
+        run.writeVerdict(
+                Judge.run(
+                        Observed.of(CheckResult.of("set", verdict, "because", Map.of())),
+                        TestTarget.ofHistory("history.jsonl")),
+                List.of());
         Files.setLastModifiedTime(run.verdictFile(), FileTime.from(written));
         return run;
     }

@@ -1,10 +1,14 @@
-package io.schism.results.spi.verdict;
+package io.schism.api.spi.verdict.old;
 
+import io.schism.api.spi.verdict.old.Assessment.Result;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.run.Cause;
-import io.schism.results.spi.verdict.Assessment.Result;
+import io.schism.results.spi.verdict.BugLabel;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

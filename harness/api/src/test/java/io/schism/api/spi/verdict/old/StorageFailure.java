@@ -1,4 +1,4 @@
-package io.schism.results.spi.verdict;
+package io.schism.api.spi.verdict.old;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;

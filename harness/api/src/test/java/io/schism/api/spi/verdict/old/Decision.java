@@ -1,9 +1,9 @@
-package io.schism.results.spi.verdict;
+package io.schism.api.spi.verdict.old;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import java.util.List;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
  * The status of the failures of one run that share an id. The core's {@code StatusRule} decides it. Immutable.
@@ -14,18 +14,12 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
  *     empty
  * @param hasConsequences whether some of them have this id only because they are presumed to follow from the first
  */
-public record Decision(
-        String id,
-        Status status,
-        String reason,
-        @JsonIgnore List<Failure> failures,
-        @JsonIgnore boolean hasConsequences) {
+public record Decision(String id, Status status, String reason, List<Failure> failures, boolean hasConsequences) {
     public Decision {
         failures = List.copyOf(failures);
     }
 
     /** Returns the first failure, with the number of violations in all of them. */
-    @JsonProperty
     public Failure failure() {
         return failures.stream().reduce(Failure::plus).orElseThrow();
     }
