@@ -139,7 +139,7 @@ public record Finding(
             Diagnosis diagnosis) {
         return new Finding(
                 "",
-                new TestTarget("", "", "", false),
+                TestTarget.NONE,
                 status,
                 Harm.of(example.anomaly()),
                 List.of(example),

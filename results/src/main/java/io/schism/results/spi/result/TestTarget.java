@@ -10,6 +10,9 @@ import io.schism.results.spi.run.RunInfo;
  * @param software the name and the version of the build, for people
  */
 public record TestTarget(String name, String system, String software, boolean inLockStep) {
+    /** The target of a finding whose run names it elsewhere. */
+    public static final TestTarget NONE = new TestTarget("", "", "", false);
+
     /** Returns the target of a run. */
     public static TestTarget of(String name, RunInfo run) {
         return new TestTarget(name, run.system(), run.software(), run.inLockStep());

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * @param picture the diagram of the violation as a data URI, or empty
  * @param builds both builds in the steps of a failure in lock-step; null if they were not compared
  * @param entry the entry in the baseline; null if there is none
- * @param basis what its status rests on: the reason of a baseline entry, or the comparison with the reference
  * @param expired whether the entry has expired
  */
 public record FindingCard(
@@ -51,7 +50,7 @@ public record FindingCard(
         String picture,
         @Nullable SideBySide builds,
         @Nullable KnownBug entry,
-        String basis,
+
         boolean expired) {
 
     private static final String PICTURE = "picture.svg";
@@ -162,7 +161,6 @@ public record FindingCard(
                             .map(ChangeReport::failure)
                             .orElse(null),
                     entry,
-                    decision.reason(),
                     entry != null && entry.expired(gate.today())));
         }
         kinds.sort(CARD_ORDER);
@@ -235,7 +233,7 @@ public record FindingCard(
 
     /** Returns the failure in the representative run. */
     public Failure failure() {
-        return finding.failures().stream().reduce(Failure::plus).orElseThrow();
+        return finding.failure();
     }
 
     /** Returns whether the reference build has it too. */
@@ -265,7 +263,7 @@ public record FindingCard(
     }
 
     boolean accepted() {
-        return finding.status().passes();
+        return finding.passes();
     }
 
     /** Returns whether this is the run's first failure, which its diagram and cause are about. */
@@ -332,7 +330,7 @@ public record FindingCard(
         String until = entry.until().isEmpty() ? "" : " until " + entry.until();
         return accepted()
                 ? "Accepted" + until + ": " + withCaveat(entry.reason())
-                : "Not accepted: " + basis + " (" + entry.reason() + ")";
+                : "Not accepted: " + finding.reason() + " (" + entry.reason() + ")";
     }
 
     String issue() {

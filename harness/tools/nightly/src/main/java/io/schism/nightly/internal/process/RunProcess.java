@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.process;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.Inherited;
@@ -14,6 +15,10 @@ import io.schism.nightly.internal.store.FullDisk;
 import io.schism.nightly.internal.store.StoredTests;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -387,17 +392,23 @@ public final class RunProcess implements Runner {
             Path directory = runs.resolve(
                     runs.toRealPath().relativize(latest.get().path().toRealPath()));
             boolean failsFast = startedRun.test().find(TestKey.FAIL_FAST).orElse(false);
-            Optional<String> violation = concluded
-                    ? latest.get().readObserved().filter(Observed::failed).map(Observed::describe)
-                    : StoredRun.announcements(latest.get()).stream()
-                            .findFirst()
-                            .map(first -> first + ", and the run ended without a verdict; run schism check on it");
+            Optional<Result> violation = concluded
+                    ? latest.get().readObserved().filter(Observed::failed).map(run -> Judge.run(run, TestTarget.NONE))
+                    : StoredRun.announcements(latest.get()).stream().findFirst().map(RunProcess::announced);
             Duration atLeast = took.isZero() ? Duration.between(startedRun.at(), written) : took;
-            return violation.map(
-                    reason -> new ProcessOutcome(Verdict.INVALID, reason, directory, atLeast, failsFast, !concluded));
+            return violation.map(result ->
+                    new ProcessOutcome(result.verdict(), result.reason(), directory, atLeast, failsFast, !concluded));
         } catch (IOException | RunStoreException e) {
             return Optional.empty(); // the run did not get that far
         }
+    }
+
+    /** Returns the result of a run that has stored nothing but the announcement of a violation. */
+    private static Result announced(String violation) {
+        String reason = violation + ", and the run ended without a verdict; run schism check on it";
+        Problem lost = new Problem(Problem.Kind.LOST_RESULT, reason);
+        return CampaignRun.resultOf(
+                reason, List.of(CampaignRun.unidentifiedFailure(reason)), List.of(lost), Scope.EMPTY);
     }
 
     /** Returns the latest directory that may be that of a run. The runs of other jobs differ in seed or kind. */

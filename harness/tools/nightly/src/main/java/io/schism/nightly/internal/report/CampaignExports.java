@@ -160,7 +160,7 @@ final class CampaignExports {
             }
             lines.add("seen    " + kind.frequency());
             if (kind.entry() != null) {
-                lines.add("        " + kind.basis());
+                lines.add("        " + kind.finding().reason());
             }
 
             lines.add("accept  " + kind.acceptCommand());

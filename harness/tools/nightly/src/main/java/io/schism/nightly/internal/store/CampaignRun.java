@@ -68,8 +68,7 @@ public record CampaignRun(
     public static Result resultOf(String reason, List<Failure> failures, List<Problem> problems, Scope scope) {
         return Judge.of(
                 failures.stream()
-                        .map(failure -> Finding.of(
-                                "", new TestTarget("", "", "", false), Status.NEW, "", List.of(failure), false))
+                        .map(failure -> Finding.of("", TestTarget.NONE, Status.NEW, "", List.of(failure), false))
                         .toList(),
                 problems,
                 new Scope(scope.items().stream().map(item -> item.needing(0)).toList()),

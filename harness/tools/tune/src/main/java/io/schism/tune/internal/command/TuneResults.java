@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Builds the {@link Result} of every form of {@code tune}. Stateless. */
 final class TuneResults {
     /** A tuning has one target, which its outputs name themselves. */
-    private static final TestTarget TARGET = new TestTarget("", "", "", false);
+    private static final TestTarget TARGET = TestTarget.NONE;
 
     private TuneResults() {}
 
