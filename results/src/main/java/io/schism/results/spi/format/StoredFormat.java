@@ -85,6 +85,11 @@ public final class StoredFormat<T> {
                 .map(ObjectNode.class::cast);
     }
 
+    /** Converts each item of a list, to or from its stored record. */
+    public static <A, B> List<B> map(List<A> items, Function<A, B> conversion) {
+        return items.stream().map(conversion).toList();
+    }
+
     /** Returns the next version of this format, given the edit that turns an object of this version into one of that. */
     public StoredFormat<T> then(Consumer<ObjectNode> migration) {
         return new StoredFormat<>(

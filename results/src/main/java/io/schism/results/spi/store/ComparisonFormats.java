@@ -1,5 +1,7 @@
 package io.schism.results.spi.store;
 
+import static io.schism.results.spi.format.StoredFormat.map;
+
 import io.schism.checkers.Anomaly;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
@@ -19,9 +21,7 @@ import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.verdict.Trials;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Converts what is known about a reference build to its stored records, and back. */
 public final class ComparisonFormats {
@@ -269,9 +269,5 @@ public final class ComparisonFormats {
                 map(
                         stored.rows(),
                         row -> new SideBySide.StepRow(row.number(), row.step(), row.build(), row.reference())));
-    }
-
-    private static <A, B> List<B> map(List<A> items, Function<A, B> conversion) {
-        return items.stream().map(conversion).toList();
     }
 }

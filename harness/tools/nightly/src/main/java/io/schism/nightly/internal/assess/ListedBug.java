@@ -9,13 +9,17 @@ import java.util.Optional;
  * A bug of the catalog that a target has, given its version and its settings. Immutable.
  *
  * @param version the version of the tested build
+ * @param harm the worst that its entry names; empty if it names none
  */
-public record ListedBug(KnownBug bug, String version) {
-    /** Returns the worst harm that its entry names; empty if it names none. */
-    public Optional<ClientHarm> harm() {
-        return bug.corrupts()
-                ? Optional.of(ClientHarm.DATA_LOSS)
-                : bug.anomalies().stream().map(ClientHarm::of).min(Comparator.naturalOrder());
+public record ListedBug(KnownBug bug, String version, Optional<ClientHarm> harm) {
+    /** Reads the harm from the entry, which is too slow to repeat for every comparison of a sort. */
+    public ListedBug(KnownBug bug, String version) {
+        this(
+                bug,
+                version,
+                bug.corrupts()
+                        ? Optional.of(ClientHarm.DATA_LOSS)
+                        : bug.anomalies().stream().map(ClientHarm::of).min(Comparator.naturalOrder()));
     }
 
     public String software() {

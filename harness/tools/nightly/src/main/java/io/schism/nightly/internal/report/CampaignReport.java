@@ -46,11 +46,13 @@ public final class CampaignReport {
 
     private final CampaignDirectory campaign;
     private final CampaignAssessment assessed;
+    private final Overview overview;
 
     /** Creates the report of the runs that are now in the campaign's directory. */
     public CampaignReport(CampaignDirectory campaign, EarlierCampaigns earlier, CampaignScope scope, Gate gate) {
         this.campaign = campaign;
         this.assessed = new CampaignAssessment(campaign, earlier, scope, gate);
+        this.overview = Overview.of(this);
     }
 
     /** Returns what the report presents. */
@@ -88,7 +90,7 @@ public final class CampaignReport {
     }
 
     Overview overview() {
-        return Overview.of(this);
+        return overview;
     }
 
     String command(CampaignRun run) {

@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.report;
 
+import static io.schism.results.spi.format.StoredFormat.map;
+
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.nightly.internal.assess.CampaignAssessment;
@@ -17,9 +19,7 @@ import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.ComparisonFormats;
 import io.schism.results.spi.store.VerdictFormats;
-import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
 
 /** Exports a campaign as {@code summary.json}. Stateless. */
 final class CampaignSummary {
@@ -142,9 +142,5 @@ final class CampaignSummary {
                         .filter(why -> item.isGap())
                         .map(Omission::detail)
                         .orElse(""));
-    }
-
-    private static <A, B> List<B> map(List<A> items, Function<A, B> conversion) {
-        return items.stream().map(conversion).toList();
     }
 }

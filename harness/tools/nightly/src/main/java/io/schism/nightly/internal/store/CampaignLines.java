@@ -1,5 +1,8 @@
 package io.schism.nightly.internal.store;
 
+import static io.schism.results.spi.format.StoredFormat.constant;
+import static io.schism.results.spi.format.StoredFormat.map;
+
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.StoredFormat;
@@ -16,7 +19,6 @@ import io.schism.results.spi.verdict.Status;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -196,14 +198,6 @@ final class CampaignLines {
                 map(of.excused(), excused -> ComparisonFormats.read(excused, Status.ACCEPTED)),
                 of.search() == null ? null : ComparisonFormats.read(of.search()),
                 new Explanation.Doubts(of.obstacles(), starved, Boolean.TRUE.equals(of.referenceInconclusive())));
-    }
-
-    private static <E extends Enum<E>> E constant(Class<E> type, String id) {
-        return Enum.valueOf(type, id.toUpperCase(Locale.ROOT).replace('-', '_'));
-    }
-
-    private static <A, B> List<B> map(List<A> items, Function<A, B> conversion) {
-        return items.stream().map(conversion).toList();
     }
 
     private static <A, B> Map<String, B> mapValues(Map<String, A> items, Function<A, B> conversion) {

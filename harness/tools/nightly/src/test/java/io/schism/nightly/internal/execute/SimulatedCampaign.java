@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.execute;
 
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
@@ -20,6 +21,8 @@ import io.schism.nightly.internal.replay.RunReproducer;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.Attribution;
+import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestFile;
@@ -271,19 +274,9 @@ public final class SimulatedCampaign {
                             Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), nodeLog.get());
                 }
                 if (!results.contains(ANNOUNCED)) {
-                    Files.writeString(
-                            run.resolve("verdict.json"),
-                            Json.line(Map.of(
-                                    "verdict",
-                                    result.verdict(),
-                                    "reason",
-                                    "",
-                                    "notes",
-                                    List.of(),
-                                    "checkers",
-                                    parts,
-                                    "failures",
-                                    failures)));
+                    RunStore.open(run)
+                            .writeVerdict(
+                                    Judge.run(Observed.of(result), Attribution.of(failures), List.of()), List.of());
                 }
                 return new ProcessOutcome(result.verdict(), result.reason(), run, duration.apply(test));
             } catch (IOException e) {

@@ -372,7 +372,8 @@ class ShardClientTest {
             String verdict = run == 0 || run >= FAILING ? "invalid" : "valid";
             Files.writeString(
                     campaign.resolve("campaign.jsonl"),
-                    SampleRuns.completed(RUN.formatted(Json.line(Purposes.of(run)), verdict, run, run, shard)),
+                    SampleRuns.completed(
+                            RUN.formatted(Json.line(Purposes.of(run).stored()), verdict, run, run, shard)),
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         }
