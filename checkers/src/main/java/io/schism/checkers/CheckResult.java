@@ -1,7 +1,6 @@
 package io.schism.checkers;
 
-import io.schism.checkers.spi.Records;
-import java.util.Collections;
+import io.schism.checkers.spi.DetailMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +59,7 @@ public record CheckResult(
         Objects.requireNonNull(checker, "checker");
         Objects.requireNonNull(verdict, "verdict");
         Objects.requireNonNull(reason, "reason");
-        details = Collections.unmodifiableMap(new LinkedHashMap<>(details));
+        details = DetailMap.from(details);
         evidence = List.copyOf(evidence);
         parts = List.copyOf(parts);
         guarantees = List.copyOf(guarantees);
@@ -79,7 +78,7 @@ public record CheckResult(
 
     /** Creates a result without evidence or parts, whose details are {@linkplain #withDetails(Record) a record}. */
     public static CheckResult of(String checker, Verdict verdict, String reason, Record details) {
-        return of(checker, verdict, reason, Records.toJson(details));
+        return of(checker, verdict, reason, DetailMap.of(details));
     }
 
     /** Creates a valid result. */
@@ -131,17 +130,16 @@ public record CheckResult(
      * are JSON values, records, or collections and maps of these. An empty {@link Optional} is left out.
      */
     public CheckResult withDetails(Record more) {
-        Map<String, @Nullable Object> all = new LinkedHashMap<>(details);
-        all.putAll(Records.toJson(more));
-        return new CheckResult(checker, verdict, reason, all, evidence, parts, guarantees, unchecked);
+        return withDetails(DetailMap.from(details).with(more));
     }
 
     /**
-     * Reads the details as a record, whether this result is fresh or stored. Empty if a component that is not
-     * {@link Optional} is missing or has another type. Numbers are read as {@code long} or {@code double}.
+     * Returns the record of this type that the checker gave as details. Without one, as in a stored result, it reads
+     * the details as such a record. That is empty if a component that is not {@link Optional} is missing or has another
+     * type. Numbers are read as {@code long} or {@code double}.
      */
     public <R extends Record> Optional<R> details(Class<R> type) {
-        return Records.fromJson(details, type);
+        return DetailMap.from(details).as(type);
     }
 
     /** Returns a copy with other evidence. */

@@ -1,10 +1,8 @@
 package io.schism.checkers;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Records;
-import java.util.Collections;
+import io.schism.checkers.spi.DetailMap;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +39,7 @@ public record Evidence(
         Objects.requireNonNull(message, "message");
         Objects.requireNonNull(explanation, "explanation");
         operations = List.copyOf(operations);
-        details = Collections.unmodifiableMap(new LinkedHashMap<>(details));
+        details = DetailMap.from(details);
         nodes = (nodes.isEmpty() ? nodesOf(operations, details.get("failing")) : nodes.stream())
                 .distinct()
                 .toList();
@@ -66,7 +64,7 @@ public record Evidence(
             List<Operation> operations,
             Record details,
             @Nullable String drawing) {
-        this(anomaly, message, explanation, operations, Records.toJson(details), drawing);
+        this(anomaly, message, explanation, operations, DetailMap.of(details), drawing);
     }
 
     private static Stream<String> nodesOf(List<Operation> operations, @Nullable Object failing) {
@@ -125,9 +123,9 @@ public record Evidence(
         return details(Subject.class).orElseThrow();
     }
 
-    /** Reads the details as a record, as in {@link CheckResult#details(Class)}. */
+    /** Returns the details as a record, as in {@link CheckResult#details(Class)}. */
     public <R extends Record> Optional<R> details(Class<R> type) {
-        return Records.fromJson(details, type);
+        return DetailMap.from(details).as(type);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.schism.checkers.linear.FirstFailure.Certainty;
 import io.schism.checkers.linear.FirstFailure.Failure;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Model;
+import io.schism.checkers.spi.DetailMap;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
@@ -75,9 +76,9 @@ final class EvidenceBuilder {
                 ? ViolationReason.STALE_READ
                 : reason.anomaly();
         Linearizable.Proof proof = new Linearizable.Proof(
-                model.toJson(initial),
+                Records.toJsonValue(model.toJson(initial)),
                 reason.replacedBy() == History.NONE ? Optional.empty() : Optional.of(index(reason.replacedBy())),
-                states,
+                states.stream().<@Nullable Object>map(Records::toJsonValue).toList(),
                 paths(calls, orders),
                 calls.size(),
                 before,
@@ -95,7 +96,7 @@ final class EvidenceBuilder {
                 message,
                 explanation,
                 operations,
-                Records.toJson(call(failing), proof, new Evidence.Label(anomaly)),
+                DetailMap.of(call(failing)).with(proof).with(new Evidence.Label(anomaly)),
                 null);
     }
 
@@ -121,7 +122,7 @@ final class EvidenceBuilder {
                 message,
                 explanation(operations, message, heading),
                 operations,
-                Records.toJson(call(failure.index()), new Evidence.Label(reason.anomaly())),
+                DetailMap.of(call(failure.index())).with(new Evidence.Label(reason.anomaly())),
                 null);
     }
 
@@ -260,7 +261,7 @@ final class EvidenceBuilder {
                     step = step.before()) {
                 steps.add(new Linearizable.Step(
                         index(calls.invoked(step.call())),
-                        model.toJson(step.configuration().state())));
+                        Records.toJsonValue(model.toJson(step.configuration().state()))));
             }
             Collections.reverse(steps);
             paths.add(steps);
@@ -269,7 +270,8 @@ final class EvidenceBuilder {
     }
 
     private Linearizable.FailingCall call(int failing) {
-        return new Linearizable.FailingCall(key, model.name(), index(failing), index(history.pairOf(failing)));
+        return new Linearizable.FailingCall(
+                Records.toJsonValue(key), model.name(), index(failing), index(history.pairOf(failing)));
     }
 
     private long index(int position) {

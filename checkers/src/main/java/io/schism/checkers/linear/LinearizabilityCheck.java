@@ -19,6 +19,7 @@ import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
+import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.time.Duration;
@@ -374,7 +375,7 @@ final class LinearizabilityCheck implements IncrementalCheck {
 
     private static Optional<List<@Nullable Object>> names(List<KeyCheck> keys) {
         List<@Nullable Object> names = new ArrayList<>();
-        keys.stream().limit(MAX_LISTED_KEYS).forEach(key -> names.add(key.key));
+        keys.stream().limit(MAX_LISTED_KEYS).forEach(key -> names.add(Records.toJsonValue(key.key)));
         return keys.isEmpty() ? Optional.empty() : Optional.of(names);
     }
 

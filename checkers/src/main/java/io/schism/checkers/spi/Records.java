@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,7 @@ public final class Records {
                 try {
                     Object value = field.get(record);
                     if (!(value instanceof Optional<?> optional && optional.isEmpty())) {
-                        members.put(field.getName(), write(value));
+                        members.put(field.getName(), toJsonValue(value));
                     }
                 } catch (IllegalAccessException e) {
                     throw new IllegalStateException("cannot read " + field, e);
@@ -60,24 +61,30 @@ public final class Records {
         return Collections.unmodifiableMap(members);
     }
 
-    private static @Nullable Object write(@Nullable Object value) {
+    /** Returns the names of a record's components. */
+    static Stream<String> names(Record record) {
+        return FIELDS.get(record.getClass()).stream().map(Field::getName);
+    }
+
+    /** Returns a value with its records and maps as JSON objects, and its collections as arrays. */
+    public static @Nullable Object toJsonValue(@Nullable Object value) {
         if (value instanceof Record record) {
             return toJson(record);
         }
         if (value instanceof Optional<?> optional) {
-            return write(optional.orElse(null));
+            return toJsonValue(optional.orElse(null));
         }
         if (value instanceof Collection<?> elements) {
             List<@Nullable Object> array = new ArrayList<>(elements.size());
             for (Object element : elements) {
-                array.add(write(element));
+                array.add(toJsonValue(element));
             }
             return array;
         }
         if (value instanceof Map<?, ?> entries) {
             Map<String, @Nullable Object> object = new LinkedHashMap<>();
             for (Map.Entry<?, ?> entry : entries.entrySet()) {
-                object.put(String.valueOf(entry.getKey()), write(entry.getValue()));
+                object.put(String.valueOf(entry.getKey()), toJsonValue(entry.getValue()));
             }
             return object;
         }

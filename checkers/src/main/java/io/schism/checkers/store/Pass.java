@@ -9,8 +9,10 @@ import io.schism.checkers.Unchecked;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.DetailMap;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.spi.check.StoreDetails;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.store.PendingViolation.Stage;
@@ -22,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -474,13 +475,10 @@ final class Pass {
     }
 
     private CheckResult result(ViolationCollector collector) {
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("responses", checked);
-        details.put("revisions", log.end());
-        details.put("requests", requests);
+        DetailMap details = DetailMap.of(new StoreDetails(checked, log.end(), new TreeMap<>(requests)));
         collector.guarantee("responses-match-state").checked(checked);
         if (budgetError != null) {
-            details.put("budgetExhausted", true);
+            details = details.with(new StoreDetails.Exhausted(true));
             collector.unchecked(budgetError);
         } else if (violations.missed() != null) {
             collector.unchecked("checking " + violations.missed() + " requires reading the history again");
@@ -488,7 +486,7 @@ final class Pass {
             collector.unchecked(
                     "no watch delivered all events from the first revision, so the responses cannot be replayed");
         } else if (beyondLog > 0) {
-            details.put("partiallyChecked", beyondLog);
+            details = details.with(new StoreDetails.Partial(beyondLog));
             collector.unchecked(Formats.count(beyondLog, "response")
                     + " could be checked only in part, because no watch delivered revision " + (log.end() + 1));
         } else {

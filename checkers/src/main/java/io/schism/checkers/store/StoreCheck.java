@@ -9,12 +9,10 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.spi.check.StoreDetails;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link Pass} over the history. If it needed something outside its window, runs further passes over the archive
@@ -76,9 +74,7 @@ final class StoreCheck implements IncrementalCheck {
                 }
             } catch (BudgetExceededException e) {
                 // Operations may be missing from the archive, so only the first pass can be trusted.
-                Map<String, @Nullable Object> details = new LinkedHashMap<>(result.details());
-                details.put("budgetExhausted", true);
-                return incomplete(result.withDetails(details), String.valueOf(e.getMessage()));
+                return incomplete(result.withDetails(new StoreDetails.Exhausted(true)), String.valueOf(e.getMessage()));
             }
             CheckResult wider = pass.finish();
             String budgetError = pass.budgetError();

@@ -202,20 +202,9 @@ final class Anomalies {
                 : Lattice.boundary(present, violatedModels);
         Verdict verdict = verdict(violations, reported);
 
-        record Details(
-                List<String> tolerated,
-                Map<String, Long> counts,
-                int transactions,
-                int components,
-                int largestComponent,
-                Optional<List<String>> sources) {}
-        Details details = new Details(
-                present.stream().filter(anomaly -> !reported.contains(anomaly)).toList(),
-                countsOf(present),
-                transactions,
-                components,
-                largest,
-                sources);
+        record Graph(int transactions, int components, int largestComponent, Optional<List<String>> sources) {}
+        List<String> tolerated =
+                present.stream().filter(anomaly -> !reported.contains(anomaly)).toList();
         List<Evidence> evidence = Harm.worstFirst(Stream.concat(
                         lostWrites.stream().limit(MAX_EVIDENCE),
                         violations.stream()
@@ -225,7 +214,8 @@ final class Anomalies {
         String reason = reason(verdict, evidence, reported, boundary) + suffix;
         return CheckResult.of(
                         checker, verdict, reason, new IsolationDetails(reported, boundary.not(), boundary.alsoNot()))
-                .withDetails(details)
+                .withDetails(new IsolationDetails.Found(tolerated, countsOf(present)))
+                .withDetails(new Graph(transactions, components, largest, sources))
                 .withEvidence(evidence)
                 .withGuarantee("isolation", transactions);
     }

@@ -12,7 +12,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.DetailMap;
 import io.schism.checkers.spi.history.FaultTimeline;
 import java.util.ArrayList;
 import java.util.List;
@@ -404,7 +404,7 @@ public final class CombinedCheck implements IncrementalCheck {
             return CheckResult.invalid(
                             checker.name(),
                             reason,
-                            Records.toJson(new CheckResult.FirstViolation(Math.max(0, violatedAt))),
+                            DetailMap.of(new CheckResult.FirstViolation(Math.max(0, violatedAt))),
                             List.of())
                     .withUnchecked(List.of(crash.reason()));
         }

@@ -8,7 +8,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.DetailMap;
 import io.schism.checkers.spi.history.OperationPair;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -85,7 +85,7 @@ public final class ViolationCollector {
 
     /** Records a violation whose details are {@linkplain CheckResult#withDetails(Record) a record}. */
     public void add(Anomaly anomaly, String message, List<Operation> operations, Record details) {
-        add(anomaly, message, operations, Records.toJson(details));
+        add(anomaly, message, operations, DetailMap.of(details));
     }
 
     /**
@@ -274,7 +274,7 @@ public final class ViolationCollector {
 
     /** Builds a result whose details are {@linkplain CheckResult#withDetails(Record) a record}. */
     public CheckResult result(Record details, @Nullable String uncheckedReason, String validReason) {
-        return result(Records.toJson(details), uncheckedReason, validReason);
+        return result(DetailMap.of(details), uncheckedReason, validReason);
     }
 
     private CheckResult decide(

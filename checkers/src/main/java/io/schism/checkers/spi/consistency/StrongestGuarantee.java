@@ -13,6 +13,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.consistency.Convergence.Shape;
+import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.checkers.txn.IsolationOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,12 +154,11 @@ public sealed class StrongestGuarantee implements Checker {
     }
 
     private static Map<String, Long> tolerated(CheckResult result) {
-        record Isolation(List<String> tolerated, Map<String, Long> counts) {}
         Map<String, Long> counts = new TreeMap<>();
         for (CheckResult part : result.parts()) {
             part.details(Convergence.Details.class)
                     .ifPresent(details -> counts.put(Anomaly.STALE_READ.id(), details.staleReads()));
-            part.details(Isolation.class)
+            part.details(IsolationDetails.Found.class)
                     .ifPresent(details -> details.tolerated()
                             .forEach(anomaly ->
                                     counts.put(anomaly, details.counts().getOrDefault(anomaly, 0L))));

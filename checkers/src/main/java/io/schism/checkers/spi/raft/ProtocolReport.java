@@ -7,7 +7,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.DetailMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link RaftChecker} checked and found: the details of the result {@value #NAME}. Immutable.
@@ -120,11 +119,10 @@ public record ProtocolReport(
         }
 
         /** Returns the details of the evidence: each fact as {@code true}, and the {@link Details}. */
-        public Map<String, @Nullable Object> details() {
-            Map<String, @Nullable Object> details = new LinkedHashMap<>();
-            facts.forEach(fact -> details.put(fact, true));
-            details.putAll(Records.toJson(new Details(count, occurrences)));
-            return details;
+        public DetailMap details() {
+            Map<String, Boolean> shown = new LinkedHashMap<>();
+            facts.forEach(fact -> shown.put(fact, true));
+            return DetailMap.from(shown).with(new Details(count, occurrences));
         }
 
         /** Returns when the first violation was complete, in nanoseconds since the start of the run. */
@@ -157,14 +155,12 @@ public record ProtocolReport(
                     .sorted(Comparator.comparingLong(SequenceDiagram.Step::time).reversed())
                     .flatMap(step -> Stream.of(step.from(), step.to()))
                     .toList();
-            Map<String, @Nullable Object> details = new LinkedHashMap<>(details());
-            details.putAll(Records.toJson(new Evidence.Label(label())));
             return new Evidence(
                             Anomaly.of(rule),
                             describe(times),
                             statement + "\n" + events,
                             List.of(),
-                            details,
+                            details().with(new Evidence.Label(label())),
                             svg(times))
                     .withNodes(members)
                     .withTime(time());

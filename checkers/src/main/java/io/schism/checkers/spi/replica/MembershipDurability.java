@@ -4,6 +4,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.check.ViolationCollector;
+import io.schism.checkers.spi.replica.MemberLists.Row;
 import io.schism.checkers.spi.replica.Observation.MemberList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,13 +68,12 @@ record MembershipDurability(ReplicaObservations responses) {
                 continue;
             }
             if (last != null && stage.compareTo(Stage.of(member, last)) < 0) {
-                record Lists(List<Row> responses) {}
                 findings.addOnNodes(
                         Anomaly.of("membership-reverted"),
                         "Membership change reverted: member " + member + " was " + describe(member, last) + ", but "
                                 + describe(member, list),
                         List.of(list.node(), last.node()),
-                        new Lists(List.of(Row.of(last), Row.of(list))),
+                        new MemberLists(List.of(Row.of(last), Row.of(list))),
                         list.occasion().responseTime());
                 return;
             }
@@ -88,16 +88,5 @@ record MembershipDurability(ReplicaObservations responses) {
     private static String describe(String member, MemberList list) {
         return Stage.of(member, list).label + " according to " + list.node()
                 + Formats.at(list.occasion().responseTime());
-    }
-
-    private record Row(String node, long requestMs, long responseMs, String voters, String learners) {
-        static Row of(MemberList list) {
-            return new Row(
-                    list.node(),
-                    list.occasion().requestTime() / 1_000_000,
-                    list.occasion().responseTime() / 1_000_000,
-                    String.join(", ", list.voters()),
-                    String.join(", ", list.learners()));
-        }
     }
 }

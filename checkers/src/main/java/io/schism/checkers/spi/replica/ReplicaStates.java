@@ -1,6 +1,7 @@
 package io.schism.checkers.spi.replica;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The details of {@link io.schism.checkers.Anomaly#REPLICAS_DIVERGED}: states that should have been equal. Immutable.
@@ -17,6 +18,14 @@ public record ReplicaStates(List<Reported> states) {
      * @param finalHash whether it is a state hash that was taken after the run
      */
     public record Reported(String node, String state, boolean finalHash) {}
+
+    /**
+     * The details of a violation in the state of one item, such as a member or an alarm.
+     *
+     * @param time nanoseconds since the start of the run
+     * @param states what each node reported, by its name
+     */
+    public record OfItem(long time, String subject, Map<String, String> states) {}
 
     /** Returns the nodes that reported a state, sorted by name. */
     public List<String> nodes() {

@@ -1,6 +1,7 @@
 package io.schism.checkers.spi.txn;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,14 @@ import java.util.Optional;
  * @param alsoNot the stronger models that it violates as a consequence
  */
 public record IsolationDetails(List<String> anomalies, List<String> not, List<String> alsoNot) {
+    /**
+     * What else the checker found.
+     *
+     * @param tolerated the anomalies that the model allows
+     * @param counts how often each anomaly occurred
+     */
+    public record Found(List<String> tolerated, Map<String, Long> counts) {}
+
     /**
      * The details of a violation among several transactions.
      *

@@ -8,6 +8,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.store.Column;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.KeyRange;
@@ -17,7 +18,6 @@ import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.etcd.internal.operator.MemberView;
-import io.schism.etcd.internal.operator.OperatorViolation;
 import io.schism.etcd.internal.operator.SurplusLearners;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
@@ -50,7 +50,7 @@ class LongRunBugsTest {
                 "3.7.5,  quorum-lost,              MemberRemove of a running voter,             \"\""
             })
     void requiresTheRequestOrTheState(String version, String anomaly, String subject, String bug) {
-        assertThat(bug(version, anomaly, new OperatorViolation.Details(SECOND, subject, Map.of())))
+        assertThat(bug(version, anomaly, new ReplicaStates.OfItem(SECOND, subject, Map.of())))
                 .isEqualTo(bug);
     }
 
@@ -138,7 +138,7 @@ class LongRunBugsTest {
         return bug(
                 "3.7.5",
                 "views-diverged",
-                new OperatorViolation.Details(5 * SECOND, "member 9", Map.of("n1", onN1, "n2", onN2)));
+                new ReplicaStates.OfItem(5 * SECOND, "member 9", Map.of("n1", onN1, "n2", onN2)));
     }
 
     private String reverted(String laterVoters) {

@@ -7,7 +7,7 @@ import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.DetailMap;
 import io.schism.core.RunningCluster;
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.nemesis.Polling;
@@ -449,7 +449,7 @@ final class RoleRun {
                         message,
                         message,
                         List.of(),
-                        Records.toJson(new ApplicationEvents.Involved(violation.instances())),
+                        DetailMap.of(new ApplicationEvents.Involved(violation.instances())),
                         null)
                 .withTime(violation.time());
         return new Ended(CheckResult.invalid(TEST, message, Map.of(), List.of(evidence))

@@ -5,6 +5,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.NullRead;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -121,12 +122,11 @@ final class MissingValues {
 
     /** Prepares to reconsider the result of checking the history with these options. */
     MissingValues(History history, CheckResult result, CheckerOptions options) {
-        record Linearized(String model) {}
         List<CheckResult> violated = (result.parts().isEmpty() ? List.of(result) : result.parts())
                 .stream().filter(part -> part.verdict() == result.verdict()).toList();
         registers = violated.stream()
                 .allMatch(part -> part.checker().equals("linearizable")
-                        && part.details(Linearized.class)
+                        && part.details(Linearizable.Details.class)
                                 .filter(details -> REGISTERS.contains(details.model()))
                                 .isPresent());
         sets = violated.stream().allMatch(part -> SETS.contains(part.checker()));

@@ -14,6 +14,7 @@ import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
+import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -215,10 +216,9 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
             return lines.longValue();
         }
         // The lab completes every call, and its checker counts them.
-        record Linearized(long operations) {}
         return original.find("linearizable")
                 .filter(part -> !info.inLockStep() && info.configuration().containsKey("models"))
-                .flatMap(part -> part.details(Linearized.class))
+                .flatMap(part -> part.details(Linearizable.Details.class))
                 .map(details -> 2 * details.operations())
                 .orElse(0L);
     }

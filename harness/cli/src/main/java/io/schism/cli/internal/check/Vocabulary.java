@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Unmodeled;
+import io.schism.checkers.linear.Linearizable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,10 +83,9 @@ record Vocabulary(List<String> operations, Set<String> withoutArgument, Set<Stri
 
     /** Returns the vocabulary of the first checker that contributed to the result of a workload and has one. */
     static Vocabulary ofResult(CheckResult result) {
-        record Linearized(String model) {}
         return Stream.concat(result.parts().stream(), Stream.of(result))
-                .map(part -> part.details(Linearized.class)
-                        .map(Linearized::model)
+                .map(part -> part.details(Linearizable.Details.class)
+                        .map(Linearizable.Details::model)
                         // The checker counter-bounds reports under the name of the linearizable model.
                         .orElse(part.checker().equals("counter") ? "counter-bounds" : part.checker()))
                 .filter(ALL::containsKey)

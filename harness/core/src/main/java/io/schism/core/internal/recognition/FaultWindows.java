@@ -174,14 +174,12 @@ final class FaultWindows {
     }
 
     private static List<Reported> states(Evidence evidence) {
-        return evidence.details().get("states") instanceof Map<?, ?> byNode
-                ? byNode.entrySet().stream()
-                        .map(state ->
-                                new Reported(String.valueOf(state.getKey()), String.valueOf(state.getValue()), false))
-                        .toList()
-                : evidence.details(ReplicaStates.class)
-                        .map(ReplicaStates::states)
-                        .orElse(List.of());
+        return evidence.details(ReplicaStates.OfItem.class)
+                .map(item -> item.states().entrySet().stream()
+                        .map(state -> new Reported(state.getKey(), state.getValue(), false))
+                        .toList())
+                .or(() -> evidence.details(ReplicaStates.class).map(ReplicaStates::states))
+                .orElse(List.of());
     }
 
     private static boolean hits(Window window, List<String> nodes) {

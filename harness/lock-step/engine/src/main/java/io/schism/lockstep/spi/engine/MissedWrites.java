@@ -9,14 +9,11 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.DetailMap;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.txn.IsolationDetails;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the cycles in the history of an episode as the stale reads or lost writes that they amount to. The wording
@@ -68,8 +65,7 @@ record MissedWrites(History history) {
                                 ? "returned " + elements(earlier)
                                 : "acknowledged write " + elements(earlier).get(0),
                         TimeFormat.STEPS.when(earlier.time()));
-        Map<String, @Nullable Object> details = new LinkedHashMap<>(cycle.details());
-        details.putAll(Records.toJson(new Evidence.Label(label)));
+        DetailMap details = DetailMap.from(cycle.details()).with(new Evidence.Label(label));
         return new Evidence(
                 cycle.anomaly(), message, cycle.explanation(), cycle.operations(), details, cycle.drawing());
     }

@@ -11,6 +11,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.CombinedChecker;
+import io.schism.checkers.spi.check.StoreDetails;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreResponse;
@@ -168,8 +169,8 @@ public final class StoreHistory {
                 checker(), history(), Budget.ofDefaults().withThreads(1));
         // An empty store is at revision 0 or 1. A checker that has crashed or run out of memory stays unknown.
         if (responses.verdict() == Verdict.UNKNOWN
-                && responses.details().containsKey("revisions")
-                && !responses.details().containsKey("budgetExhausted")
+                && responses.details(StoreDetails.class).isPresent()
+                && responses.details(StoreDetails.Exhausted.class).isEmpty()
                 && exchanges.stream()
                         .allMatch(each -> each.request() instanceof Changes
                                 || (!each.response().changed()

@@ -1,8 +1,8 @@
 package io.schism.etcd.internal.bugs;
 
 import io.schism.api.spi.bugs.Violation;
+import io.schism.checkers.spi.replica.MemberLists;
 import io.schism.results.spi.run.Incident;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -54,12 +54,14 @@ public final class EtcdMatchers {
 
     /** Returns whether two member lists that look like a reverted change differ only in their learners. */
     private static boolean sameVoters(Violation violation) {
-        record MemberList(String voters) {}
-        record Lists(List<MemberList> responses) {}
         return violation
                 .evidence()
-                .details(Lists.class)
-                .filter(lists -> Set.copyOf(lists.responses()).size() == 1)
+                .details(MemberLists.class)
+                .filter(lists -> lists.responses().stream()
+                                .map(MemberLists.Row::voters)
+                                .distinct()
+                                .count()
+                        == 1)
                 .isPresent();
     }
 }

@@ -14,6 +14,7 @@ import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.FaultTimeline;
+import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.etcd.internal.operator.OperatorEvent.Alarmed;
 import io.schism.etcd.internal.operator.OperatorEvent.DowngradeCancelled;
 import io.schism.etcd.internal.operator.OperatorEvent.FinalViewMissing;
@@ -207,7 +208,7 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
             if (time <= until
                     && collector.guarantee(tested.guarantee()).checkUnless(exemption(found, time))
                     && reported.add(List.of(found.anomaly().id(), found.subject()))) {
-                var details = new OperatorViolation.Details(time, found.subject(), found.states());
+                var details = new ReplicaStates.OfItem(time, found.subject(), found.states());
                 collector.addOnNodes(
                         found.anomaly(),
                         found.message(),

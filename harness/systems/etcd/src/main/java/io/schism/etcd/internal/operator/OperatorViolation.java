@@ -15,9 +15,6 @@ public record OperatorViolation(Anomaly anomaly, String message, String subject,
     public static final Anomaly REJECTED_REQUEST_APPLIED = Anomaly.of("rejected-request-applied");
     static final Anomaly QUORUM_LOST = Anomaly.of("quorum-lost");
 
-    /** The details of the evidence. {@code time} is in nanoseconds since the start of the run. */
-    public record Details(long time, String subject, Map<String, String> states) {}
-
     /** Returns whether the {@link #states} are those of one item in the members' views. */
     boolean isOfViews() {
         return anomaly.equals(VIEWS_DIVERGED) || anomaly.equals(REJECTED_REQUEST_APPLIED);
