@@ -67,7 +67,7 @@ class ObservationLogTest {
     private Path writeLog() {
         Path file = directory.resolve("replicas.jsonl");
         try (JsonLines log = new JsonLines(file)) {
-            OBSERVATIONS.forEach(log::append);
+            OBSERVATIONS.stream().map(RunLines.REPLICAS::line).forEach(log::append);
         }
         return file;
     }

@@ -22,6 +22,7 @@ import io.schism.nemesis.control.AdminControl.Action;
 import io.schism.nemesis.control.Node;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.ObservationLog;
+import io.schism.results.spi.store.RunLines;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
@@ -177,7 +178,8 @@ class CorruptedReplicaIT {
         EventBus events = new EventBus(Duration.ZERO);
         events.useClock(System::nanoTime);
         try (JsonLines lines = new JsonLines(file);
-                var stored = events.subscribeDirect(ReplicaObserved.class, event -> lines.append(event.observation()));
+                var stored = events.subscribeDirect(
+                        ReplicaObserved.class, event -> lines.append(RunLines.REPLICAS.line(event.observation())));
                 ReplicaWatch watch = ReplicaWatch.start(system, nodes, events, 0, false)) {
             watch.conclude(Duration.ZERO);
         }
