@@ -5,6 +5,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.results.spi.format.FormerIds;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.KnownBug;
@@ -138,7 +139,8 @@ public record Baseline(List<KnownBug> entries) {
         return find(id).or(() -> group.stream()
                 .filter(failure -> Fingerprint.of(target, failure).equals(id))
                 .limit(1)
-                .flatMap(root -> entries.stream().filter(each -> Fingerprint.isFormerId(each.id(), target, root)))
+                .map(root -> FormerIds.of(target, name -> Fingerprint.of(name, root)))
+                .flatMap(former -> entries.stream().filter(each -> former.contains(each.id())))
                 .findFirst());
     }
 

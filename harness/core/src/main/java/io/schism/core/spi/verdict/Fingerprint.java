@@ -124,15 +124,6 @@ public final class Fingerprint {
         return Sha256.ofText(describe(target, failure), DIGITS);
     }
 
-    /**
-     * Returns whether an id is that of a failure on a target that is named with its secrets or its program's
-     * arguments in clear, as in the baselines of earlier builds. They must be the same.
-     */
-    public static boolean isFormerId(String id, String target, Failure failure) {
-        return Secrets.originals(target).stream()
-                .anyMatch(name -> of(name, failure).equals(id));
-    }
-
     /** Returns what a fingerprint covers, such as {@code durability on ratis 3.3, local}. */
     public static String describe(String target, Failure failure) {
         if (failure.differsInResponse()) {

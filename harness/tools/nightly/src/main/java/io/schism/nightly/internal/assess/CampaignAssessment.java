@@ -9,6 +9,7 @@ import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.nightly.internal.store.Diagnoses;
+import io.schism.results.spi.format.FormerIds;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
@@ -263,7 +264,9 @@ public final class CampaignAssessment {
                     || runs.stream().anyMatch(run -> run.passedOver(entry.id()))
                     || runs.stream()
                             .anyMatch(run -> run.failures().stream()
-                                    .anyMatch(failure -> Fingerprint.isFormerId(entry.id(), run.target(), failure)));
+                                    .anyMatch(
+                                            failure -> FormerIds.of(run.target(), name -> Fingerprint.of(name, failure))
+                                                    .contains(entry.id())));
             List<String> seen = earlier.campaignsWith(entry.id());
             String absence = "did not occur"
                     + (seen.isEmpty()

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.assess;
 
 import io.schism.api.spi.verdict.Judge;
-import io.schism.base.spi.secret.Secrets;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.format.FormerIds;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.spec.KnownBug;
@@ -112,8 +112,7 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
 
     /** Returns, for each entry of the baseline that may apply to a failure, whether its run is outside of a bound. */
     List<Boolean> exceededBounds(String target, String id, List<String> verifiedFaults, long violations) {
-        // On a target with a secret, an entry with a former id may apply.
-        boolean anyId = !Secrets.originals(target).isEmpty();
+        boolean anyId = FormerIds.existOn(target);
         List<Boolean> exceeded = new ArrayList<>();
         for (KnownBug entry : baseline.entries()) {
             if (anyId || entry.id().equals(id)) {

@@ -12,6 +12,7 @@ import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.ListedBug;
+import io.schism.nightly.internal.format.EarlyTargets;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.RunRequest;
@@ -358,13 +359,9 @@ public record CampaignTarget(
     }
 
     private Optional<Cause> causeOf(String fault) {
-        if (!causes.isEmpty()) {
-            return Optional.ofNullable(causes.get(fault));
-        }
-        // Early builds stored only the reason.
-        return Optional.ofNullable(leftOut.get(fault))
-                .filter(reason -> !reason.startsWith(ONLY_ON_DEMAND))
-                .map(reason -> reason.equals(NOT_SELECTED) ? Cause.NOT_REACHED : Cause.TARGET);
+        return causes.isEmpty()
+                ? Optional.ofNullable(leftOut.get(fault)).flatMap(EarlyTargets::cause)
+                : Optional.ofNullable(causes.get(fault));
     }
 
     /** Returns those of the faults that the machine supports but the matrix does not select, sorted. */

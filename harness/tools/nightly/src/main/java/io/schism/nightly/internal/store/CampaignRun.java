@@ -5,7 +5,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.nightly.internal.format.TargetNames;
+import io.schism.nightly.internal.format.EarlyTargets;
 import io.schism.nightly.internal.store.Explanation.Doubts;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.PathAliases;
@@ -89,7 +89,7 @@ public record CampaignRun(
     public TestTarget tested() {
         RunRequest.Tested parts = request.tested();
         return parts == null
-                ? TargetNames.read(target(), request.test().find(TestKey.SYSTEM), exploration(), canary())
+                ? EarlyTargets.read(target(), request.test().find(TestKey.SYSTEM), exploration(), canary())
                 : new TestTarget(target(), parts.system(), parts.software(), parts.inLockStep());
     }
 

@@ -1,15 +1,16 @@
 package io.schism.nightly.internal.format;
 
+import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.RunInfo;
 import java.util.Optional;
 
 /**
- * Reads the targets that early builds have stored only as a name: the software, and after a comma the environment and
- * other details.
+ * Reads what early builds have stored of a target only as text. A name has the software, and after a comma the
+ * environment and other details.
  */
-public final class TargetNames {
-    private TargetNames() {}
+public final class EarlyTargets {
+    private EarlyTargets() {}
 
     /**
      * Returns the target that has a stored name.
@@ -22,5 +23,12 @@ public final class TargetNames {
         String named = system.orElseGet(() -> name.split("[ ,]", 2)[0]);
         return new TestTarget(
                 name, named, canary ? named : name.split(", ", 2)[0], search || name.endsWith(RunInfo.LOCK_STEP));
+    }
+
+    /** Returns why a target leaves out a fault, given the stored reason; empty if no campaign uses that fault. */
+    public static Optional<Cause> cause(String reason) {
+        return reason.startsWith("only schism test injects it")
+                ? Optional.empty()
+                : Optional.of(reason.equals("not selected in nightly.yaml") ? Cause.NOT_REACHED : Cause.TARGET);
     }
 }
