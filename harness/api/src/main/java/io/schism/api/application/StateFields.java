@@ -1,8 +1,6 @@
 package io.schism.api.application;
 
 import io.schism.base.spi.text.Texts;
-import io.schism.checkers.history.OperationJson;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -12,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -155,12 +152,6 @@ public record StateFields(String value, Map<String, StateFields> children) {
             return new StateFields(pair.get(0).toString(), children);
         }
         return new StateFields(json.toString(), Map.of());
-    }
-
-    /** Returns a hash that is the same for equal states, in any JVM. */
-    public String digest() {
-        return UUID.nameUUIDFromBytes(OperationJson.text(toJson()).getBytes(StandardCharsets.UTF_8))
-                .toString();
     }
 
     private static String around(String text, int offset) {

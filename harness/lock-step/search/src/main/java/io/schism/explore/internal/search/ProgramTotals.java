@@ -37,11 +37,6 @@ public final class ProgramTotals {
         successes += succeeded ? 1 : 0;
     }
 
-    /** Returns the number of programs that have ended. */
-    public synchronized long programs() {
-        return programs;
-    }
-
     /** Returns a summary for the console, which is empty if no program has ended. */
     public synchronized String describe() {
         return programs == 0

@@ -140,11 +140,6 @@ public final class UserAccess {
         return entrance(address).login.accepted();
     }
 
-    /** Returns whether a member that was entered speaks TLS. */
-    public boolean encrypted() {
-        return entrances.values().stream().anyMatch(entrance -> entrance.tls.isPresent());
-    }
-
     /** Returns the variables with the credentials, which must not be stored or printed. */
     public Map<String, String> variables() {
         return variables;
