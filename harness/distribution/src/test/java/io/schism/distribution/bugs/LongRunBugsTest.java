@@ -8,6 +8,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.replica.MemberLists;
 import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.store.Column;
 import io.schism.checkers.store.Entry;
@@ -142,10 +143,9 @@ class LongRunBugsTest {
     }
 
     private String reverted(String laterVoters) {
-        record Row(long responseMs, String voters) {}
-        record Rows(List<Row> responses) {}
-        return bug(
-                "3.7.5", "membership-reverted", new Rows(List.of(new Row(4000, "a, b"), new Row(5000, laterVoters))));
+        var lists = List.of(
+                new MemberLists.Row("n1", 0, 4000, "a, b", ""), new MemberLists.Row("n1", 0, 5000, laterVoters, ""));
+        return bug("3.7.5", "membership-reverted", new MemberLists(lists));
     }
 
     private void call(long second, String f, Object request, Operation.Type outcome, Object response) {
