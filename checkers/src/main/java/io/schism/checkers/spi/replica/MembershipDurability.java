@@ -4,8 +4,8 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.check.ViolationCollector;
-import io.schism.checkers.spi.replica.MemberLists.Row;
 import io.schism.checkers.spi.replica.Observation.MemberList;
+import io.schism.checkers.spi.replica.RevertedMembership.Row;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +73,7 @@ record MembershipDurability(ReplicaObservations responses) {
                         "Membership change reverted: member " + member + " was " + describe(member, last) + ", but "
                                 + describe(member, list),
                         List.of(list.node(), last.node()),
-                        new MemberLists(List.of(Row.of(last), Row.of(list))),
+                        new RevertedMembership(List.of(Row.of(last), Row.of(list))),
                         list.occasion().responseTime());
                 return;
             }

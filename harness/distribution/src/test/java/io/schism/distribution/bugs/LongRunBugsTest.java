@@ -8,8 +8,8 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.checkers.spi.replica.MemberLists;
 import io.schism.checkers.spi.replica.ReplicaStates;
+import io.schism.checkers.spi.replica.RevertedMembership;
 import io.schism.checkers.store.Column;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.KeyRange;
@@ -144,8 +144,9 @@ class LongRunBugsTest {
 
     private String reverted(String laterVoters) {
         var lists = List.of(
-                new MemberLists.Row("n1", 0, 4000, "a, b", ""), new MemberLists.Row("n1", 0, 5000, laterVoters, ""));
-        return bug("3.7.5", "membership-reverted", new MemberLists(lists));
+                new RevertedMembership.Row("n1", 0, 4000, "a, b", ""),
+                new RevertedMembership.Row("n1", 0, 5000, laterVoters, ""));
+        return bug("3.7.5", "membership-reverted", new RevertedMembership(lists));
     }
 
     private void call(long second, String f, Object request, Operation.Type outcome, Object response) {

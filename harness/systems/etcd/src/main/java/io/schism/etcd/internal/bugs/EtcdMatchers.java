@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.bugs;
 
 import io.schism.api.spi.bugs.Violation;
-import io.schism.checkers.spi.replica.MemberLists;
+import io.schism.checkers.spi.replica.RevertedMembership;
 import io.schism.results.spi.run.Incident;
 import java.util.Map;
 import java.util.Set;
@@ -56,9 +56,9 @@ public final class EtcdMatchers {
     private static boolean sameVoters(Violation violation) {
         return violation
                 .evidence()
-                .details(MemberLists.class)
+                .details(RevertedMembership.class)
                 .filter(lists -> lists.responses().stream()
-                                .map(MemberLists.Row::voters)
+                                .map(RevertedMembership.Row::voters)
                                 .distinct()
                                 .count()
                         == 1)

@@ -57,7 +57,7 @@ record CampaignJob(Runner runner, CampaignDirectory directory) {
                     it.command(),
                     it.test().toMap(),
                     it.extensible());
-            return new ResumeFiles.Assignment(purpose.stored(), run, started);
+            return new ResumeFiles.Assignment(Purpose.stored(purpose), run, started);
         }
 
         boolean isOf(CampaignRun run) {

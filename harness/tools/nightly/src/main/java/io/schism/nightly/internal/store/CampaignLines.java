@@ -44,7 +44,7 @@ final class CampaignLines {
         RunRequest request = run.request();
         RunRequest.Tested parts = request.tested();
         return new CampaignLine(
-                run.purpose().stored(),
+                Purpose.stored(run.purpose()),
                 request.target(),
                 request.workload(),
                 request.faults(),

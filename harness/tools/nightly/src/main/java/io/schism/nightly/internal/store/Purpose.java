@@ -32,8 +32,8 @@ public sealed interface Purpose {
     }
 
     /** The inverse of {@link #of}. */
-    default CampaignLine.Purpose stored() {
-        return switch (this) {
+    static CampaignLine.Purpose stored(Purpose purpose) {
+        return switch (purpose) {
             case Canary _ -> new CampaignLine.Canary();
             case Regression it -> new CampaignLine.Regression(it.target, it.file, it.sha256);
             case Planned it -> new CampaignLine.Planned(it.number);

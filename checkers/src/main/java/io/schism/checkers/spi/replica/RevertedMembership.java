@@ -4,7 +4,7 @@ import io.schism.checkers.spi.replica.Observation.MemberList;
 import java.util.List;
 
 /** The details of a reverted membership change: the earlier member list and the later one. */
-public record MemberLists(List<Row> responses) {
+public record RevertedMembership(List<Row> responses) {
     /** One member list. */
     public record Row(String node, long requestMs, long responseMs, String voters, String learners) {
         static Row of(MemberList list) {
