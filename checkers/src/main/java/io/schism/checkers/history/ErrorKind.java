@@ -2,7 +2,6 @@ package io.schism.checkers.history;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonCreator;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /** The reason why an operation was not {@code ok}. Histories store its {@link #id} as {@code errorKind}. */
@@ -65,7 +64,6 @@ public enum ErrorKind {
     }
 
     /** Returns the kind with this id, or null if there is none. */
-    @JsonCreator
     public static @Nullable ErrorKind fromId(String id) {
         for (ErrorKind kind : ALL) {
             if (kind.id.equals(id)) {

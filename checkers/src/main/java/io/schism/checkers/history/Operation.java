@@ -8,8 +8,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
-import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 
 /**
  * One event of a history: an invocation or a completion. The terms are Jepsen's (jepsen-io/history, README). Immutable
@@ -41,13 +39,11 @@ public record Operation(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object key,
         @Nullable Object value,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object error,
-
-        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable String node,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String node,
 
         @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ErrorKind declaredErrorKind,
 
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        Map<String, Object> extras) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Object> extras) {
     /** The process number of the nemesis. Its operations are never paired or checked. */
     public static final int NEMESIS = -1;
 

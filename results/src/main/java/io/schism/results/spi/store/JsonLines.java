@@ -46,16 +46,11 @@ public final class JsonLines implements Closeable {
     }
 
     /**
-     * Reads all records; none if the file does not exist. Skips a torn line, which is an incomplete last line without a
-     * line break, as a killed writer leaves it.
+     * Reads all records; none if the file does not exist. Each line has its own version. Skips a torn line, which is an
+     * incomplete last line without a line break, as a killed writer leaves it.
      *
      * @throws RunStoreException if the file is unreadable or any other line is damaged; the message names both
      */
-    public static <T> List<T> read(Path file, Class<T> type) {
-        return read(file, StoredJson.parser(type), Integer.MAX_VALUE);
-    }
-
-    /** Reads the records of a versioned format, as {@link #read(Path, Class)} does. Each line has its own version. */
     public static <T> List<T> read(Path file, StoredFormat<T> format) {
         return read(file, format::read, Integer.MAX_VALUE);
     }
@@ -133,7 +128,7 @@ public final class JsonLines implements Closeable {
             this.parser = format::read;
         }
 
-        /** Reads all records, as {@link JsonLines#read(Path, Class)} does. */
+        /** Reads all records, as {@link JsonLines#read(Path, StoredFormat)} does. */
         public synchronized List<T> read() {
             try (InputStream in = open(file)) {
                 byte[] content = in.readAllBytes();

@@ -17,19 +17,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.tools.jackson.core.JacksonException;
-import shaded.schism.tools.jackson.core.JsonParser;
 import shaded.schism.tools.jackson.core.exc.StreamReadException;
 import shaded.schism.tools.jackson.core.type.TypeReference;
-import shaded.schism.tools.jackson.databind.DeserializationContext;
 import shaded.schism.tools.jackson.databind.DeserializationFeature;
 import shaded.schism.tools.jackson.databind.JsonNode;
 import shaded.schism.tools.jackson.databind.ObjectMapper;
-import shaded.schism.tools.jackson.databind.ValueDeserializer;
-import shaded.schism.tools.jackson.databind.annotation.JsonDeserialize;
 import shaded.schism.tools.jackson.databind.annotation.JsonSerialize;
 import shaded.schism.tools.jackson.databind.cfg.JsonNodeFeature;
 import shaded.schism.tools.jackson.databind.exc.InvalidDefinitionException;
-import shaded.schism.tools.jackson.databind.module.SimpleModule;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
 import shaded.schism.tools.jackson.databind.util.StdConverter;
 
@@ -41,7 +36,6 @@ public final class StoredJson {
     private static final ObjectMapper MAPPER = Json.mapper()
             .rebuild()
             .addMixIn(Operation.class, OperationMembers.class)
-            .addModule(new SimpleModule().addDeserializer(Verdict.class, new VerdictId()))
             .build();
     private static final ObjectMapper EXACT = MAPPER.rebuild()
             .disable(DeserializationFeature.USE_LONG_FOR_INTS)
@@ -85,28 +79,13 @@ public final class StoredJson {
 
     interface OperationMembers {
         @JsonSerialize(converter = ProcessName.class)
-        @JsonDeserialize(converter = ProcessNumber.class)
         int process();
-    }
-
-    private static final class VerdictId extends ValueDeserializer<Verdict> {
-        @Override
-        public Verdict deserialize(JsonParser parser, DeserializationContext context) {
-            return verdict(parser.getString());
-        }
     }
 
     private static final class ProcessName extends StdConverter<Integer, Object> {
         @Override
         public Object convert(Integer process) {
             return process == Operation.NEMESIS ? "nemesis" : process;
-        }
-    }
-
-    private static final class ProcessNumber extends StdConverter<Object, Integer> {
-        @Override
-        public Integer convert(Object process) {
-            return process instanceof Number number ? number.intValue() : Operation.NEMESIS;
         }
     }
 
@@ -172,19 +151,17 @@ public final class StoredJson {
                                 + "; report this as a bug of Schism"));
     }
 
+    /** Returns a parser of texts that must consist of exactly one value. */
     static <T> Parser<T> parser(Class<T> type) {
-        return text -> parse(text, type);
-    }
-
-    /** Parses a text that must consist of exactly one value. */
-    static <T> T parse(String text, Class<T> type) {
-        T value = MAPPER.readerFor(type)
-                .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                .readValue(text);
-        if (value == null) {
-            throw new StreamReadException("expected a value, found null");
-        }
-        return value;
+        return text -> {
+            T value = MAPPER.readerFor(type)
+                    .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .readValue(text);
+            if (value == null) {
+                throw new StreamReadException("expected a value, found null");
+            }
+            return value;
+        };
     }
 
     /**

@@ -25,7 +25,7 @@ class JsonLinesTest {
             AtomicFile.write(file, "{\"number\":1}\n{\"num");
             JsonLines.add(file, new Line(2));
 
-            assertThat(JsonLines.read(file, Line.class)).containsExactly(new Line(1), new Line(2));
+            assertThat(JsonLines.read(file, StoredFormat.of(Line.class))).containsExactly(new Line(1), new Line(2));
         } finally {
             Thread.interrupted();
         }
@@ -34,14 +34,14 @@ class JsonLinesTest {
     @Test
     void skipsOnlyATornLastLine(@TempDir Path directory) {
         Path file = directory.resolve("lines.jsonl");
-        assertThat(JsonLines.read(file, Line.class)).isEmpty();
+        assertThat(JsonLines.read(file, StoredFormat.of(Line.class))).isEmpty();
 
         AtomicFile.write(file, "{\"number\":1}\n{\"num");
-        assertThat(JsonLines.read(file, Line.class)).containsExactly(new Line(1));
+        assertThat(JsonLines.read(file, StoredFormat.of(Line.class))).containsExactly(new Line(1));
 
         AtomicFile.write(file, "{\"number\":1}");
         JsonLines.add(file, new Line(2));
-        assertThat(JsonLines.read(file, Line.class)).containsExactly(new Line(1), new Line(2));
+        assertThat(JsonLines.read(file, StoredFormat.of(Line.class))).containsExactly(new Line(1), new Line(2));
     }
 
     @Test
@@ -68,7 +68,7 @@ class JsonLinesTest {
         Path file = directory.resolve("lines.jsonl");
         AtomicFile.write(file, "{\"number\":1}\n" + rest);
 
-        assertThatThrownBy(() -> JsonLines.read(file, Line.class))
+        assertThatThrownBy(() -> JsonLines.read(file, StoredFormat.of(Line.class)))
                 .isInstanceOf(RunStoreException.class)
                 .hasMessageStartingWith(file + " is damaged at line 2");
     }
@@ -86,7 +86,7 @@ class JsonLinesTest {
         assertThatThrownBy(() -> StoredJson.readFile(intact, Unlinked.class))
                 .hasMessageStartingWith("cannot read " + intact)
                 .hasMessageContaining("needs lib.Extra");
-        assertThatThrownBy(() -> JsonLines.read(intact, Runnable.class))
+        assertThatThrownBy(() -> JsonLines.readFirst(intact, Runnable.class))
                 .hasMessageStartingWith("cannot read " + intact)
                 .hasMessageNotContaining("damaged");
     }
