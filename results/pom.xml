@@ -33,28 +33,4 @@
     </dependency>
     <!-- Charts: inlined into the pages. -->
   </dependencies>
-
-  <profiles>
-    <profile>
-      <id>mutation</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <configuration>
-              <targetClasses>
-                <param>io.schism.results.spi.verdict.Assessment*</param>
-                <param>io.schism.results.spi.verdict.RunVerdict</param>
-              </targetClasses>
-              <targetTests>
-                <param>io.schism.results.spi.verdict.AssessmentTest</param>
-                <param>io.schism.results.spi.verdict.RunVerdictTest</param>
-              </targetTests>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>
