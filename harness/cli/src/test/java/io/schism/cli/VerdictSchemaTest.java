@@ -14,6 +14,9 @@ import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.spi.Coverage;
+import io.schism.results.spi.format.StoredCheck;
+import io.schism.results.spi.format.StoredFailure;
+import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.result.Attribution;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Observed;
@@ -21,7 +24,6 @@ import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
@@ -112,12 +114,12 @@ class VerdictSchemaTest {
 
     @Test
     void listsExactlyTheKeysOfTheCode() throws IOException {
-        assertThat(keys("/$defs/checker/properties")).hasSameElementsAs(keys(CheckResult.class));
-        assertThat(keys("/$defs/evidence/properties")).hasSameElementsAs(keys(Evidence.class));
+        assertThat(keys("/$defs/checker/properties")).hasSameElementsAs(keys(StoredCheck.class));
+        assertThat(keys("/$defs/evidence/properties")).hasSameElementsAs(keys(StoredCheck.Violation.class));
         assertThat(keys("/$defs/operation/properties")).hasSameElementsAs(keys(Operation.class));
-        assertThat(keys("/$defs/knownBug/properties")).hasSameElementsAs(keys(BugLabel.class));
-        assertThat(keys("/$defs/failure/properties")).hasSameElementsAs(keys(Failure.class));
-        assertThat(keys("/properties/results/properties")).hasSameElementsAs(keys(Assessment.class));
+        assertThat(keys("/$defs/knownBug/properties")).hasSameElementsAs(keys(StoredVerdict.Bug.class));
+        assertThat(keys("/$defs/failure/properties")).hasSameElementsAs(keys(StoredFailure.class));
+        assertThat(keys("/properties/results/properties")).hasSameElementsAs(keys(StoredVerdict.Results.class));
     }
 
     @Test

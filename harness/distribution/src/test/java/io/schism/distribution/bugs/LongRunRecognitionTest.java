@@ -116,6 +116,7 @@ class LongRunRecognitionTest extends RecognitionFixture {
         assertThat(Recognition.classify(run, HistoryArchive.of(history()), bugs, List.of(), budget)
                         .attribution()
                         .failures())
+                .map(failure -> failure.withEvidence(null))
                 .containsExactly(new Failure("replicas", Anomaly.of("diverged"), "", 1, ""));
     }
 

@@ -12,6 +12,7 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.CheckerList;
 import io.schism.results.spi.verdict.Failure;
@@ -72,7 +73,7 @@ class StaleReadRecognitionTest extends RecognitionFixture {
                         system,
                         List.of(checker),
                         budget,
-                        Observed.of(run.result()).withAvoided(leftOut),
+                        Observed.of(run.result()).withScope(Scope.EMPTY).withAvoided(leftOut),
                         Failure::comparison)
                 .judge(Baseline.EMPTY, problem -> {});
 
