@@ -44,7 +44,7 @@ final class TargetScope {
         Set<String> planned = targets.stream().map(CampaignTarget::name).collect(Collectors.toSet());
         Stream<Scope> others = runs.stream()
                 .filter(run -> !run.canary() && !planned.contains(run.target()))
-                .map(run -> run.scope().on(run.target()));
+                .map(run -> new Scope(itemsOf(run).toList()).on(run.target()));
         return new Scope(Stream.concat(
                         targets.stream()
                                 .filter(CampaignTarget::usable)
@@ -54,10 +54,13 @@ final class TargetScope {
                 .toList());
     }
 
+    private static Stream<ScopeItem> itemsOf(CampaignRun run) {
+        return run.scope().items().stream().sorted(Comparator.comparing(ScopeItem::id));
+    }
+
     /** Returns the scope, with an item for each family of faults and for each of these faults that the target has. */
     private Scope scope(List<String> namedFaults) {
-        Scope ofRuns = new Scope(
-                runs.stream().flatMap(run -> run.scope().items().stream()).toList());
+        Scope ofRuns = new Scope(runs.stream().flatMap(TargetScope::itemsOf).toList());
         List<ScopeItem> items = new ArrayList<>();
         for (CheckKind kind : CheckKind.values()) {
             (switch (kind) {

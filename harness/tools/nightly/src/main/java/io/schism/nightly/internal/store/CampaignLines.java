@@ -150,6 +150,12 @@ final class CampaignLines {
     /** Returns the scope of a line, and removes the keys that {@link #metricsOf} has added from its metrics. */
     private static Scope takeScope(Map<String, Double> metrics, List<CampaignLine.Gap> gaps) {
         List<ScopeItem> items = new ArrayList<>();
+        // The gaps come first, so that a line that is written again keeps their order.
+        for (CampaignLine.Gap gap : gaps) {
+            Kind kind = constant(Kind.class, gap.kind());
+            Omission.Cause cause = constant(Omission.Cause.class, gap.leftOut());
+            gap.ids().forEach(id -> items.add(ScopeItem.leftOut(kind, id, cause, gap.reason())));
+        }
         new TreeMap<>(metrics).forEach((key, count) -> {
             CampaignMetrics.coverage(key)
                     .ifPresent(condition ->
@@ -164,11 +170,6 @@ final class CampaignLines {
                 }
             });
         });
-        for (CampaignLine.Gap gap : gaps) {
-            Kind kind = constant(Kind.class, gap.kind());
-            Omission.Cause cause = constant(Omission.Cause.class, gap.leftOut());
-            gap.ids().forEach(id -> items.add(ScopeItem.leftOut(kind, id, cause, gap.reason())));
-        }
         return new Scope(items);
     }
 

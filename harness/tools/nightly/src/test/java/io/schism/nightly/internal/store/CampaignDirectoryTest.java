@@ -115,8 +115,8 @@ class CampaignDirectoryTest {
     @Test
     void keepsTheScopeOfARunApartFromItsMetrics() {
         String line = FAILED.replace("\"metrics\":{}", """
-                "metrics":{"ok":9.0,"checked.expiry":5.0,"excused.expiry":2.0,"check.power":0.0,"coverage.compaction":1.0},\
-                "gaps":[{"kind":"check","ids":["power"],"leftOut":"machine","reason":"no FUSE"},\
+                "metrics":{"ok":9.0,"checked.expiry":5.0,"excused.expiry":2.0,"check.power":0.0,"check.disk":0.0,"coverage.compaction":1.0},\
+                "gaps":[{"kind":"check","ids":["power","disk"],"leftOut":"machine","reason":"no FUSE"},\
                 {"kind":"condition","ids":["disk-fault"],"leftOut":"machine","reason":""}]""");
         CampaignDirectory campaign = CampaignDirectory.named(directory, "night");
         campaign.write("campaign.jsonl", line);
@@ -126,6 +126,7 @@ class CampaignDirectoryTest {
         assertThat(run.scope().items())
                 .containsExactlyInAnyOrder(
                         ScopeItem.leftOut(Kind.CHECK, "power", Omission.Cause.MACHINE, "no FUSE"),
+                        ScopeItem.leftOut(Kind.CHECK, "disk", Omission.Cause.MACHINE, "no FUSE"),
                         ScopeItem.checked(Kind.GUARANTEE, "expiry", 5).excusing(2),
                         ScopeItem.checked(Kind.CONDITION, "compaction", 1),
                         ScopeItem.leftOut(Kind.CONDITION, "disk-fault", Omission.Cause.MACHINE, ""));
