@@ -88,20 +88,11 @@ public final class Catalog {
      */
     Finding findingOf(Status status, Hit example, String bug, List<Anomaly> anomalies, int episodes) {
         Failure failure = example.failure().causedBy(bug);
-        return new Finding(
-                Fingerprint.of(system(), failure),
-                new TestTarget(system(), system(), system(), true),
-                status,
-                Harm.of(anomalies.get(0)),
-                List.of(failure),
-                Optional.empty(),
-                anomalies,
-                episodes,
-                Diagnosis.of(anomalies.get(0), find(bug), version(), new Needs(List.of(), Map.of(), false)),
-                0,
-                "",
-                "",
-                false);
+        TestTarget target = new TestTarget(system(), system(), system(), true);
+        Diagnosis diagnosis =
+                Diagnosis.of(anomalies.get(0), find(bug), version(), new Needs(List.of(), Map.of(), false));
+        return Finding.of(Fingerprint.of(system(), failure), target, status, "", List.of(failure), false)
+                .restated(status, Harm.of(anomalies.get(0)), List.of(failure), anomalies, episodes, diagnosis);
     }
 
     StepNeeds needs() {
