@@ -16,6 +16,7 @@ import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.RemoteShards;
 import io.schism.nightly.internal.shard.ShardFiles;
 import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.Purpose;
 import io.schism.nightly.internal.store.Purposes;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.store.RunStore;
@@ -373,7 +374,7 @@ class ShardClientTest {
             Files.writeString(
                     campaign.resolve("campaign.jsonl"),
                     SampleRuns.completed(
-                            RUN.formatted(Json.line(Purposes.of(run).stored()), verdict, run, run, shard)),
+                            RUN.formatted(Json.line(Purpose.stored(Purposes.of(run))), verdict, run, run, shard)),
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         }
