@@ -38,7 +38,7 @@ public enum Effect {
     MOVES_LEADER,
     /** A process is dead until the fault is healed. */
     KILLS,
-    /** A process is killed, and starts again without waiting for the fault to be healed. */
+    /** A process is stopped, and starts again without waiting for the fault to be healed. */
     RESTARTS,
     /** A process stands still, and later resumes with its state intact. */
     SUSPENDS,

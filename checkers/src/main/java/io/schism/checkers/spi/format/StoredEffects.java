@@ -48,7 +48,7 @@ public final class StoredEffects {
             case "membership" -> List.of(Effect.CHANGES_MEMBERS);
             case "leadership" -> List.of(Effect.MOVES_LEADER);
             case "maintenance" -> List.of(variant.equals("compact") ? Effect.COMPACTS : Effect.MAINTAINS);
-            case "upgrade", "retune" -> List.of(Effect.ROLLS_OUT);
+            case "upgrade", "retune" -> List.of(Effect.ROLLS_OUT, Effect.RESTARTS);
             case "restore" -> List.of(Effect.RESTORES_SNAPSHOT, Effect.RESTARTS);
             case "idle" ->
                 variant.equals("restart")

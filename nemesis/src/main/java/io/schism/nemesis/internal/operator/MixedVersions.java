@@ -30,7 +30,7 @@ import java.util.List;
 record MixedVersions(List<Node> nodes, String change, Controls controls, UpgradeControl upgrades) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Runs a minority on the other version for a while.")
-                .causes(Effect.ROLLS_OUT)
+                .causes(Effect.ROLLS_OUT, Effect.RESTARTS)
                 .verifiedBy(OperatorFaults.VERSIONS)
                 .minIntensity(Intensity.MEDIUM)
                 .minNodes(3)

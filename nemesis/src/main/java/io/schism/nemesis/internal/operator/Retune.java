@@ -57,7 +57,7 @@ record Retune(List<Node> targets, Map<String, String> changes, boolean completes
 
     private static FaultVariant variant(String name, String summary, boolean completes) {
         return FaultVariant.of(summary)
-                .causes(Effect.ROLLS_OUT)
+                .causes(Effect.ROLLS_OUT, Effect.RESTARTS)
                 .verifiedBy("the process IDs before and after")
                 .onlyOnDemand("it can expose known bugs; targeted runs of over a minute include it")
                 .minNodes(2)

@@ -42,7 +42,7 @@ record RollingUpgrade(List<Node> order, Duration gap, String change, Controls co
     static FaultVariant variant() {
         return FaultVariant.of(
                         "Upgrades one node at a time. The next injection downgrades them, if the system supports it.")
-                .causes(Effect.ROLLS_OUT)
+                .causes(Effect.ROLLS_OUT, Effect.RESTARTS)
                 .verifiedBy(OperatorFaults.VERSIONS)
                 .minIntensity(Intensity.HIGH)
                 .needs(Control.VERSIONS, UpgradeControl::unsupportedReason)

@@ -122,7 +122,7 @@ class RealTimeScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"kill", "terminate", "memory", "power", "restart"})
+    @CsvSource({"kill", "terminate", "memory", "power", "restart", "upgrade", "retune"})
     void needsACheckedCaseOfWhatARequestedFaultExistsToTest(String restarting) {
         fault = restarting;
         CheckResult excused = CheckResult.valid("state-machine", "fine")
