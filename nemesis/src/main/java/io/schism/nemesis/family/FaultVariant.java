@@ -185,13 +185,9 @@ public final class FaultVariant {
     }
 
     private Optional<String> unsupportedReason(SharedProcesses processes) {
-        if (effects.contains(Effect.KILLS) || effects.contains(Effect.RESTARTS)) {
-            return processes.killUnsupportedReason();
-        }
-        // A control such as the freezer suspends nodes by its own means.
-        return effects.contains(Effect.SUSPENDS) && needs.isEmpty()
-                ? processes.pauseUnsupportedReason()
-                : Optional.empty();
+        boolean kills = effects.contains(Effect.KILLS) || effects.contains(Effect.RESTARTS);
+        Optional<String> reason = kills ? processes.killUnsupportedReason() : Optional.empty();
+        return reason.isEmpty() && effects.contains(Effect.SUSPENDS) ? processes.pauseUnsupportedReason() : reason;
     }
 
     /**

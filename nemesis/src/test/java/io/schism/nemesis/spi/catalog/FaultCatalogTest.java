@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.control.Control;
+import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -14,6 +16,7 @@ import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.spi.plan.AvailableFaults;
 import io.schism.nemesis.spi.plan.Plan;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +60,28 @@ class FaultCatalogTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(message)
                 .hasMessageNotContaining("\n");
+    }
+
+    @Test
+    void suspendingFaultNeedsPausableNodesWhateverElseItDeclares() {
+        ProcessControl onlyKillable = (ProcessControl) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ProcessControl.class},
+                (_, method, _) ->
+                        Optional.of("no pauses").filter(_ -> method.getName().startsWith("pause")));
+        Controls limited = Controls.builder(cluster, onlyKillable, controls.get(Control.LINKS))
+                .build();
+        FaultVariant.Factory unused = (_, _, _, _) -> {
+            throw new AssertionError();
+        };
+
+        assertThat(List.of(
+                        FaultVariant.of("").causes(Effect.SUSPENDS),
+                        FaultVariant.of("").causes(Effect.SUSPENDS, Effect.KILLS),
+                        FaultVariant.of("").causes(Effect.SUSPENDS).needs(Control.LINKS, _ -> Optional.empty())))
+                .allSatisfy(fault -> assertThat(fault.named("own", unused).unsupportedReason(limited))
+                        .contains("no pauses"));
+        assertThat(catalog.variant("kill", "one").unsupportedReason(limited)).isEmpty();
     }
 
     @Test
