@@ -46,6 +46,7 @@ class FaultEffectsTest {
         "disk, full, an I/O error, DISK_FAULTS",
         "restore, snapshot, 'a wiped, corrupted or restored disk',",
         "idle, restart, idle clients,",
+        "disk, renamed-since, an I/O error, DISK_FAULTS",
         "stutter, one, a custom fault,"
     })
     void principalEffectDecidesTheNeedAndTheKind(String family, String variant, String need, @Nullable CheckKind kind) {

@@ -131,12 +131,11 @@ public final class FaultCatalog {
                         + family.variants().stream().map(FaultVariant::name).collect(Collectors.joining(", "))));
     }
 
-    /** Returns the effects of a variant, or of the whole family if the variant is empty; none if it is unknown. */
+    /** Returns the effects of a variant, or of the whole family if it has no such variant; none if it is unknown. */
     public List<Effect> effects(String fault, String name) {
         return families.stream()
                 .filter(family -> family.name().equals(fault))
-                .flatMap(family -> family.variants().stream())
-                .filter(variant -> name.isEmpty() || variant.name().equals(name))
+                .flatMap(family -> family.variant(name).map(Stream::of).orElseGet(family.variants()::stream))
                 .flatMap(variant -> variant.effects().stream())
                 .distinct()
                 .toList();

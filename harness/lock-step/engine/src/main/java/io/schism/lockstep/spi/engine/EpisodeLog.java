@@ -267,7 +267,6 @@ final class EpisodeLog {
         List<String> nodes = List.of(node.name());
         Map<String, Object> measures =
                 Map.of(Verification.LOST_FILES, List.copyOf(loss.files().keySet()), Verification.UNDONE, loss.undone());
-
         powerFailures.add(new FaultPeriod(
                 step,
                 "power",

@@ -1,9 +1,10 @@
 package io.schism.nightly.internal.store;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.format.StoredEffects;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.results.spi.spec.Need;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -16,6 +17,8 @@ import java.util.function.UnaryOperator;
 
 /** Reads and revises the {@linkplain Explanation#diagnoses diagnoses} of the failures of a run. Stateless. */
 public final class Diagnoses {
+    private static final FaultCatalog FAULTS = Plugins.installed().faults();
+
     private Diagnoses() {}
 
     /** Returns what tells a failure from the others of its run. */
@@ -31,7 +34,7 @@ public final class Diagnoses {
         }
         List<Need> faults = run.execution().verifiedFaults().stream()
                 .map(FaultLabel::parse)
-                .map(label -> Need.of(StoredEffects.byName(label.fault(), label.variant())))
+                .map(label -> Need.of(FAULTS.effects(label.fault(), label.variant())))
                 .toList();
         return Diagnosis.of(failure.anomaly(), Optional.empty(), "", new Needs(faults, Map.of(), false));
     }
