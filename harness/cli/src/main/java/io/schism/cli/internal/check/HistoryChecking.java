@@ -18,6 +18,7 @@ import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.history.Unmodeled;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.result.Observed;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -137,9 +138,11 @@ final class HistoryChecking {
         } else if (request.wall().passed() && result.verdict() != Verdict.VALID) {
             notes.add("The " + request.wall().ranOutBefore("all work was done"));
         }
+        // What a run has recorded beside its history speaks of the whole history.
+        Observed observed = history.truncated() ? Observed.of(result) : source.observed(result);
         return new CheckOutput.Checked(
                 source.path(),
-                CheckOutput.Checked.judge(source.path(), source.observed(result)),
+                CheckOutput.Checked.judge(source.path(), observed),
                 millis,
                 history.profile().invocations(),
                 recorded.history(),

@@ -24,11 +24,12 @@ class RecordedRunTest {
 
     @Test
     void readsTimeLimitThatExtendsDefaultBudget() throws IOException {
-        assertThat(source(Map.of("time-limit", "28800s")).timeLimit()).isEqualTo(Duration.ofHours(8));
-        assertThat(source(Map.of()).timeLimit()).isZero();
+        assertThat(unfinishedRun(runs, Map.of("time-limit", "28800s")).timeLimit())
+                .isEqualTo(Duration.ofHours(8));
+        assertThat(unfinishedRun(runs, Map.of()).timeLimit()).isZero();
     }
 
-    private CheckSource source(Map<String, @Nullable Object> configuration) throws IOException {
+    static CheckSource unfinishedRun(Path runs, Map<String, @Nullable Object> configuration) throws IOException {
         RunDirectory run = RunStore.at(runs)
                 .create(new RunInfo(
                         "store",

@@ -16,11 +16,13 @@ import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.result.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -81,15 +83,7 @@ class WallBudgetTest {
         Recording truncated =
                 new Truncated(Recording.Loaded.of(new RecordedHistory(start, Optional.empty(), List.of())));
         Path file = Path.of("history.jsonl");
-        HistoryChecking.Request request = new HistoryChecking.Request(
-                Plugins.installed(),
-                model,
-                null,
-                CheckerOptions.ofDefaults(),
-                Budget.ofDefaults(),
-                WallBudget.UNLIMITED,
-                1,
-                Set.of());
+        HistoryChecking.Request request = request(model);
 
         CheckResult result = new HistoryChecking(
                         new CheckSource.PlainFile(file, file, HistoryOptions.ofDefaults()),
@@ -102,6 +96,35 @@ class WallBudgetTest {
 
         assertThat(result.verdict()).isEqualTo(expected);
         assertThat(result.reason().contains("7 was never written")).isEqualTo(read == 7);
+    }
+
+    @Test
+    void claimsNothingAboutKilledRunWhoseHistoryWasNotReadToTheEnd(@TempDir Path runs) throws IOException {
+        CheckSource killed = RecordedRunTest.unfinishedRun(runs, Map.of());
+        HistoryChecking.Request request = request(null);
+        History start =
+                History.of(List.of(operation(0, 0, Type.INVOKE, "write", 1L), operation(1, 0, Type.OK, "write", 1L)));
+        Recording truncated =
+                new Truncated(Recording.Loaded.of(new RecordedHistory(start, Optional.empty(), List.of())));
+
+        Result result = new HistoryChecking(killed, truncated, request, List.of())
+                .check(Optional.of(killed.adapt("register", CheckerCatalog.named("register", request.options()))), true)
+                .result();
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.reason()).contains("before the history was read").doesNotContain("no violations");
+    }
+
+    private static HistoryChecking.Request request(@Nullable String model) {
+        return new HistoryChecking.Request(
+                Plugins.installed(),
+                model,
+                null,
+                CheckerOptions.ofDefaults(),
+                Budget.ofDefaults(),
+                WallBudget.UNLIMITED,
+                1,
+                Set.of());
     }
 
     private static Operation operation(int index, int process, Type type, String f, @Nullable Object value) {
