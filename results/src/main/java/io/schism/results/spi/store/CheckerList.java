@@ -131,8 +131,10 @@ public final class CheckerList {
             }
         }
         CheckResult composed = checkers.isEmpty() ? Observed.NO_CHECKS : CheckResult.compose("run", checkers);
-        boolean explained = composed.verdict() != stated.verdict()
-                && listed.stream().anyMatch(entry -> entry.verdict().compareTo(stated.verdict()) >= 0);
+        Verdict worst = listed.stream().map(CheckResult::verdict).reduce(Verdict.VALID, Verdict::and);
+        // A file states less than its worst entry if a baseline applied, and its reason is then about the baseline.
+        boolean explained =
+                worst == stated.verdict() ? composed.verdict() != worst : worst.compareTo(stated.verdict()) > 0;
         Observed run = new Observed(
                 explained ? composed : stated.withParts(checkers),
                 problems,

@@ -65,6 +65,15 @@ class CheckerListTest {
     }
 
     @Test
+    void takesNoReasonOfTheBaselineForThatOfACheckerBesideAnAcceptedLimit() {
+        Observed run = Observed.of(CheckResult.compose("run", List.of(CheckResult.unknown("set", "no final read"))))
+                .withLimits(new MeasuredLimits("slow", Map.of("p99", "slow"), false));
+        CheckResult stated = CheckResult.unknown("run", "the baseline accepts every failure");
+
+        assertThat(CheckerList.read(stated, CheckerList.of(run), false)).isEqualTo(run);
+    }
+
+    @Test
     void keepsACheckerThatHasTheNameOfAProblem() {
         CheckResult own = CheckResult.of("workload", Verdict.INVALID, "lost", Map.of());
 
