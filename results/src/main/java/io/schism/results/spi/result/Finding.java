@@ -76,6 +76,18 @@ public record Finding(
     /** Creates a finding that occurred once, and whose needs are not known. */
     public Finding(
             String id, TestTarget target, Status status, Harm harm, List<Failure> failures, Optional<Path> reproducer) {
+        this(id, target, status, harm, failures, reproducer, "", false);
+    }
+
+    private Finding(
+            String id,
+            TestTarget target,
+            Status status,
+            Harm harm,
+            List<Failure> failures,
+            Optional<Path> reproducer,
+            String reason,
+            boolean hasConsequences) {
         this(
                 id,
                 target,
@@ -85,11 +97,11 @@ public record Finding(
                 reproducer,
                 failures.stream().map(Failure::anomaly).distinct().toList(),
                 1,
-                undiagnosed(failures.get(0)),
+                Diagnosis.of(failures.get(0).anomaly(), Optional.empty(), "", new Needs(List.of(), Map.of(), false)),
                 0,
                 "",
-                "",
-                false);
+                reason,
+                hasConsequences);
     }
 
     /** Returns the finding of the failures of one run that share an id. */
@@ -100,27 +112,8 @@ public record Finding(
             String reason,
             List<Failure> failures,
             boolean hasConsequences) {
-        Failure lead = failures.get(0);
-        List<Anomaly> anomalies =
-                failures.stream().map(Failure::anomaly).distinct().toList();
         return new Finding(
-                id,
-                target,
-                status,
-                lead.harm(),
-                failures,
-                Optional.empty(),
-                anomalies,
-                1,
-                undiagnosed(lead),
-                0,
-                "",
-                reason,
-                hasConsequences);
-    }
-
-    private static Diagnosis undiagnosed(Failure lead) {
-        return Diagnosis.of(lead.anomaly(), Optional.empty(), "", new Needs(List.of(), Map.of(), false));
+                id, target, status, failures.get(0).harm(), failures, Optional.empty(), reason, hasConsequences);
     }
 
     /**

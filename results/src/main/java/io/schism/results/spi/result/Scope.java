@@ -13,7 +13,6 @@ import java.util.stream.Stream;
  *
  * @param items by kind; those with the same kind, id and target are added up
  * @see Observed#scope
- *
  */
 public record Scope(List<ScopeItem> items) {
     /** Labels the scope in reasons, in the ids of obstacles and in files. */
