@@ -1,6 +1,7 @@
 package io.schism.checkers;
 
 import io.schism.checkers.spi.DetailMap;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,10 @@ public record CheckResult(
 
     /** The details of a checker that counts its violations, including those without evidence, by anomaly. */
     public record Counts(Map<String, Long> anomalies) {
+        public Counts {
+            anomalies = Collections.unmodifiableMap(new LinkedHashMap<>(anomalies));
+        }
+
         /** Returns these counts by the ids of their anomalies, in the same order. */
         public static Counts of(Map<Anomaly, Long> counts) {
             Map<String, Long> byId = new LinkedHashMap<>();

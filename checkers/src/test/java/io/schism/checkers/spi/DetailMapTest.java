@@ -9,6 +9,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,16 @@ class DetailMapTest {
                 .containsSame(key);
         assertThat(result.details())
                 .containsExactly(entry("key", "k"), entry("values", List.of(1L)), entry("summary", "one key"));
+    }
+
+    @Test
+    void keepsItsCountsWhenTheCheckerCountsOn() {
+        Map<String, Long> counts = new LinkedHashMap<>(Map.of("lost-write", 1L));
+        CheckResult result = CheckResult.of("set", Verdict.INVALID, "lost", new CheckResult.Counts(counts));
+
+        counts.clear();
+
+        assertThat(result.details(CheckResult.Counts.class)).contains(new CheckResult.Counts(Map.of("lost-write", 1L)));
     }
 
     @Test
