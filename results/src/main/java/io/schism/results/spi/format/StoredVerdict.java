@@ -3,6 +3,7 @@ package io.schism.results.spi.format;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.tools.jackson.databind.JsonNode;
 import shaded.schism.tools.jackson.databind.node.ArrayNode;
@@ -57,7 +58,8 @@ public record StoredVerdict(
             String bug =
                     label.path("confirmed").asBoolean(false) ? label.path("id").asString("") : "";
             ArrayNode failures = verdict.putArray("failures");
-            StoredFormat.objectsIn(verdict.path("checkers"))
+            JsonNode checkers = verdict.path("checkers");
+            (checkers.isEmpty() ? Stream.of(verdict) : StoredFormat.objectsIn(checkers))
                     .filter(check -> check.path("verdict").asString("").equals("invalid"))
                     .forEach(check -> addFailures(check, bug, failures));
         }
@@ -71,7 +73,7 @@ public record StoredVerdict(
 
     /** Adds a failure for each anomaly or limit of an invalid checker, or else one for its reason. */
     private static void addFailures(JsonNode check, String bug, ArrayNode failures) {
-        String checker = check.path("checker").asString("");
+        String checker = check.path("checker").asString("run");
         JsonNode details = check.path("details");
         Map<String, String> messages = new LinkedHashMap<>();
         List<JsonNode> evidence = check.findValues("evidence").stream()

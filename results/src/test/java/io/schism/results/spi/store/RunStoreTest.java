@@ -3,6 +3,7 @@ package io.schism.results.spi.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.format.StoredEffects;
@@ -23,6 +24,7 @@ import io.schism.results.spi.Results;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +98,15 @@ class RunStoreTest {
         Files.writeString(
                 run.verdictFile(), "{\"verdict\": \"fine\", \"reason\": \"\", \"notes\": [], \"checkers\": []}");
         assertThat(run.readChecks().orElseThrow().verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @Test
+    void readsAFailureFromAnInvalidVerdictThatListsNoChecker() throws IOException {
+        RunDirectory run = RunStore.at(directory).create(SampleRuns.info());
+        Files.writeString(run.verdictFile(), """
+                {"verdict": "invalid", "reason": "lost", "notes": [], "checkers": []}""");
+
+        assertThat(run.readFailures()).containsExactly(new Failure("run", Anomaly.UNSPECIFIED, "", 1, "lost"));
     }
 
     @Test
