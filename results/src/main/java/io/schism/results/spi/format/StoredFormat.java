@@ -133,20 +133,6 @@ public final class StoredFormat<T> {
     }
 
     /**
-     * The inverse of {@link #members}.
-     *
-     * @throws IllegalArgumentException if the object has other keys than this format
-     */
-    public T bind(JsonNode members) {
-        try {
-            return fromRecord.apply(MAPPER.treeToValue(members, type));
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException(
-                    "the value does not have the keys of " + type.getName() + ": " + e.getOriginalMessage(), e);
-        }
-    }
-
-    /**
      * Parses a JSON object of this version or an older one.
      *
      * @throws FormatException if its version is newer, or if a key is unknown or missing

@@ -1,7 +1,6 @@
 package io.schism.results.spi.result;
 
 import java.util.Locale;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * Why something was not checked. Immutable.
@@ -25,7 +24,6 @@ public record Omission(Cause cause, String detail) {
         WAIVED;
 
         /** Returns the name in files. */
-        @JsonValue
         public String id() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }

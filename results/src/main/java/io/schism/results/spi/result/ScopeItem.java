@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * One thing that could be checked, with its count or the reason why it was left out. Immutable.
@@ -40,7 +39,6 @@ public record ScopeItem(
         RULE;
 
         /** Returns the name in files. */
-        @JsonValue
         public String id() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }

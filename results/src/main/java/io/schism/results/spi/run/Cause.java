@@ -2,7 +2,6 @@ package io.schism.results.spi.run;
 
 import java.util.List;
 import java.util.Locale;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * The likely cause of a violation. Immutable.
@@ -31,7 +30,6 @@ public record Cause(Rule rule, String description, long from, List<String> nodes
         LEASES_AFTER_DISK_STALL;
 
         /** Returns the id, such as {@code power-loss}. */
-        @JsonValue
         public String id() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }

@@ -9,7 +9,6 @@ import io.schism.results.spi.spec.Needs;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * What a survey says about the cause of a failure. Immutable.
@@ -21,13 +20,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
  * @param leadsTo the {@linkplain KnownBug#leadsTo worst anomaly} of its known bug, or else its own
  * @param documented whether it is {@linkplain KnownBug#documented documented behavior}, and no bug
  */
-public record Diagnosis(
-        String cause,
-        String title,
-        String advice,
-        Anomaly leadsTo,
-        Needs needs,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean documented) {
+public record Diagnosis(String cause, String title, String advice, Anomaly leadsTo, Needs needs, boolean documented) {
     private static final int MAX_DETAIL = 60;
 
     /** Creates the diagnosis of a bug. */

@@ -2,25 +2,11 @@ package io.schism.results.spi.verdict;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
 
 /**
  * The evidence on whether the reference build has a failure too. Commands only gather it; the core's
  * {@code StatusRule.of} derives the {@link Status}. All implementations are immutable.
  */
-@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "basis")
-@JsonSubTypes({
-    @JsonSubTypes.Type(value = ReferenceEvidence.NoReference.class, name = "no-reference"),
-    @JsonSubTypes.Type(value = ReferenceEvidence.SameBuild.class, name = "same-build"),
-    @JsonSubTypes.Type(value = ReferenceEvidence.KnownInReference.class, name = "known-in-reference"),
-    @JsonSubTypes.Type(value = ReferenceEvidence.OfLibrary.class, name = "of-library"),
-    @JsonSubTypes.Type(value = ReferenceEvidence.Unattributed.class, name = "unattributed"),
-    @JsonSubTypes.Type(value = ReferenceEvidence.Reproduced.class, name = "reproduced"),
-    @JsonSubTypes.Type(value = ReferenceEvidence.Sampled.class, name = "sampled"),
-    @JsonSubTypes.Type(value = ReferenceEvidence.Regression.class, name = "regression")
-})
 public sealed interface ReferenceEvidence {
     /** Describes the evidence in one clause. */
     String describe();
@@ -93,9 +79,8 @@ public sealed interface ReferenceEvidence {
             Trials reference,
             boolean seenOnReference,
             int ordinal,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean parksDiffered,
-
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Sampled decidedBy)
+            boolean parksDiffered,
+            @Nullable Sampled decidedBy)
             implements ReferenceEvidence {
         /** A comparison that has not begun. */
         public static final Sampled PENDING = pending(1);

@@ -3,11 +3,11 @@ package io.schism.core.spi.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.system.Settings;
-import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.store.VerdictFormats;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.time.Instant;
@@ -55,7 +55,7 @@ class FingerprintTest {
                 false,
                 new ReferenceEvidence.NoReference(),
                 null);
-        Failure stored = Json.read(Json.line(failure), Failure.class).orElseThrow();
+        Failure stored = VerdictFormats.read(VerdictFormats.stored(failure));
 
         assertThat(stored).isEqualTo(failure);
         assertThat(Fingerprint.describe(ETCD, stored)).isEqualTo(expected + " on etcd 3.7, local");
@@ -63,8 +63,7 @@ class FingerprintTest {
 
     @Test
     void keepsUnexaminedViolationsApartAfterStoringThem() {
-        Failure stored =
-                Json.read(Json.line(LOST.notExamined(3)), Failure.class).orElseThrow();
+        Failure stored = VerdictFormats.read(VerdictFormats.stored(LOST.notExamined(3)));
 
         assertThat(stored.unexamined()).isTrue();
         assertThat(Fingerprint.of(ETCD, stored)).isNotEqualTo(Fingerprint.of(ETCD, LOST));

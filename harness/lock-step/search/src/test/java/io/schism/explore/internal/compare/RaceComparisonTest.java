@@ -14,6 +14,7 @@ import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.process.Preemption.Arrival;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.results.spi.store.ComparisonFormats;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,9 +66,10 @@ class RaceComparisonTest {
         ReferenceEvidence evidence = compareWith("none").found().orElseThrow().evidence();
 
         assertThat(evidence.describe()).contains("could not be parked at the same places");
-        assertThat(Json.line(evidence)).contains("\"parksDiffered\":true");
-        assertThat(Json.read(Json.line(evidence), ReferenceEvidence.class)).contains(evidence);
-        assertThat(Json.line(ReferenceEvidence.Sampled.PENDING)).doesNotContain("parksDiffered");
+        assertThat(Json.line(ComparisonFormats.stored(evidence))).contains("\"parksDiffered\":true");
+        assertThat(ComparisonFormats.read(ComparisonFormats.stored(evidence))).isEqualTo(evidence);
+        assertThat(Json.line(ComparisonFormats.stored(ReferenceEvidence.Sampled.PENDING)))
+                .doesNotContain("parksDiffered");
     }
 
     @Test

@@ -50,7 +50,6 @@ public record FindingCard(
         String picture,
         @Nullable SideBySide builds,
         @Nullable KnownBug entry,
-
         boolean expired) {
 
     private static final String PICTURE = "picture.svg";

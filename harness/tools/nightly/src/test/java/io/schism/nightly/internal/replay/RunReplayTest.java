@@ -3,8 +3,8 @@ package io.schism.nightly.internal.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.base.spi.json.Json;
 import io.schism.base.spi.secret.Secrets;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -231,10 +231,7 @@ class RunReplayTest {
     @ParameterizedTest
     @CsvSource({"this-bug, true", "'', true", "other-bug, false"})
     void doesNotTakeAnotherKnownBugForTheExpectedOne(String attributed, boolean reproduced) {
-        Failure failure = Json.read(
-                        Json.line(Map.of("checker", "replay", "anomaly", "stale-read", "bug", attributed)),
-                        Failure.class)
-                .orElseThrow();
+        Failure failure = new Failure("replay", Anomaly.of("stale-read"), attributed, 1, "");
 
         assertThat(new RunReproducer(TestFile.parse("expect: {bug: this-bug}")).isReproducedBy(failure))
                 .isEqualTo(reproduced);
@@ -247,9 +244,7 @@ class RunReplayTest {
         "'{guarantee: linearizability, violation: recorded}', stale-read, false"
     })
     void aKnownBugMeetsAnExpectationUnlessTheFailureWasRecordedAsNew(String expect, String anomaly, boolean met) {
-        Failure failure = Json.read(
-                        Json.line(Map.of("checker", "replay", "anomaly", anomaly, "bug", "known")), Failure.class)
-                .orElseThrow();
+        Failure failure = new Failure("replay", Anomaly.of(anomaly), "known", 1, "");
 
         assertThat(new RunReproducer(TestFile.parse("expect: " + expect)).isReproducedBy(failure))
                 .isEqualTo(met);
