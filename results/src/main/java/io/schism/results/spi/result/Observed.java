@@ -45,6 +45,11 @@ public record Observed(
         return of(checks, List.of(), false);
     }
 
+    /** Returns a problem that has kept every checker from starting. */
+    public static Observed of(Problem problem) {
+        return of(NO_CHECKS, List.of(problem), false);
+    }
+
     /** Returns a run without limits or a declared scope. */
     public static Observed of(CheckResult checks, List<Problem> problems, boolean failedFast) {
         return new Observed(checks, problems, Optional.empty(), Optional.empty(), List.of(), failedFast);

@@ -38,7 +38,11 @@ public record Problem(Kind kind, String reason, Optional<String> after) {
         /** A campaign has not shown that it can detect a seeded bug. */
         NO_CANARY,
         /** A campaign has more inconclusive runs than it tolerates, or a target without any other. */
-        INCONCLUSIVE_RUNS;
+        INCONCLUSIVE_RUNS,
+        /** A recorded history is missing, or could not be loaded within the time or the memory. */
+        HISTORY,
+        /** A history file is malformed. */
+        READER;
 
         /** Returns the name in files and messages. */
         public String id() {

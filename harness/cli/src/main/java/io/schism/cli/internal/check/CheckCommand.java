@@ -22,6 +22,8 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -338,8 +340,7 @@ public final class CheckCommand extends Subcommand {
             throws IOException {
         WallBudget wall = request.wall();
         List<CheckOutput.Checked> runs = wall.run(() -> checked(task, request))
-                .orElseGet(() -> withoutHistory(
-                        task, CheckResult.unknown("history", wall.ranOutBefore("the history was read and checked"))));
+                .orElseGet(() -> unread(task, wall.ranOutBefore("the history was read and checked")));
         if (task.checker().isEmpty()) {
             return runs;
         }
@@ -358,7 +359,11 @@ public final class CheckCommand extends Subcommand {
     private List<CheckOutput.Checked> checked(Task task, HistoryChecking.Request request) throws IOException {
         Optional<CheckResult> decided = task.source().resultWithoutHistory();
         if (decided.isPresent()) {
-            return withoutHistory(task, decided.get());
+            return withoutHistory(task, Observed.of(decided.get()));
+        }
+        Optional<String> uncheckable = task.source().uncheckableReason();
+        if (uncheckable.isPresent()) {
+            return unread(task, uncheckable.get());
         }
         String whyLoaded = "";
         try {
@@ -372,7 +377,7 @@ public final class CheckCommand extends Subcommand {
                 return loaded(task, request);
             }
         } catch (BudgetExceededException e) {
-            return withoutHistory(task, CheckResult.unknown("history", String.valueOf(e.getMessage())));
+            return unread(task, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
             // The heap can also run out in a parser thread, a class initializer or close(), all of which wrap the
             // error.
@@ -380,12 +385,16 @@ public final class CheckCommand extends Subcommand {
             if (exhaustion.isEmpty()) {
                 throw e;
             }
-            return withoutHistory(task, CheckResult.unknown("history", whyLoaded + exhaustion.get()));
+            return unread(task, whyLoaded + exhaustion.get());
         }
     }
 
-    private static List<CheckOutput.Checked> withoutHistory(Task task, CheckResult result) {
-        return List.of(CheckOutput.Checked.withoutHistory(task.source().path(), result));
+    private static List<CheckOutput.Checked> unread(Task task, String reason) {
+        return withoutHistory(task, Observed.of(new Problem(Problem.Kind.HISTORY, reason)));
+    }
+
+    private static List<CheckOutput.Checked> withoutHistory(Task task, Observed observed) {
+        return List.of(CheckOutput.Checked.withoutHistory(task.source().path(), observed));
     }
 
     private HistoryStream stream(CheckSource source) {

@@ -15,6 +15,7 @@ import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.store.CheckerList;
@@ -70,9 +71,8 @@ interface CheckOutput {
         }
 
         /** Returns the result of a file whose history was not read. */
-        static Checked withoutHistory(Path path, CheckResult checks) {
-            return new Checked(
-                    path, judge(path, Observed.of(checks)), 0, 0, History.of(List.of()), Optional.empty(), List.of());
+        static Checked withoutHistory(Path path, Observed observed) {
+            return new Checked(path, judge(path, observed), 0, 0, History.of(List.of()), Optional.empty(), List.of());
         }
 
         Checked with(Result reached, List<String> moreNotes) {
@@ -173,12 +173,17 @@ interface CheckOutput {
 
         @Override
         public void unreadable(Path path, String message) {
-            write(Checked.withoutHistory(path, CheckResult.unknown("reader", message)));
+            write(Checked.withoutHistory(path, Observed.of(new Problem(Problem.Kind.READER, message))));
         }
 
         private void write(JsonGenerator generator, Checked checked) {
             Result verdict = checked.result();
-            CheckResult result = CheckerList.combined(verdict);
+            // A problem that has kept the checker from starting stands in its place.
+            CheckResult combined = CheckerList.combined(verdict);
+            CheckResult result = combined.parts().stream()
+                    .filter(_ -> verdict.observed().checkers().isEmpty())
+                    .findFirst()
+                    .orElse(combined);
             generator.writeStartObject();
             generator.writeStringProperty("path", checked.path().toString());
             generator.writeStringProperty("checker", result.checker());

@@ -104,7 +104,7 @@ interface CheckSource {
 
     /** Returns the result of a source that has no history to check. */
     default Optional<CheckResult> resultWithoutHistory() {
-        return uncheckableReason().map(reason -> CheckResult.unknown("history", reason));
+        return Optional.empty();
     }
 
     /** Returns whether {@link #page} needs the whole history in memory. */
