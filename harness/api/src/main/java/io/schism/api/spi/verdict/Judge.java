@@ -110,6 +110,11 @@ public final class Judge {
         return withScope(verdict, summary, findings, Observed.of(Observed.NO_CHECKS), scope);
     }
 
+    /** Judges what has neither findings nor a reason of its own, such as a run so far. A failure outranks any doubt. */
+    public static Verdict verdict(boolean failed, boolean inDoubt) {
+        return failed ? INVALID : inDoubt ? UNKNOWN : VALID;
+    }
+
     private static Result withScope(
             Verdict verdict, String summary, List<Finding> findings, Observed unscoped, Scope scope) {
         Observed observed = unscoped.withScope(scope);

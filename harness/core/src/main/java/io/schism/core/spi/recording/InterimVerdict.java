@@ -1,6 +1,7 @@
 package io.schism.core.spi.recording;
 
 import io.schism.api.spi.event.RunEvent;
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Verdict;
 import java.util.List;
 
@@ -23,10 +24,7 @@ public record InterimVerdict(List<String> violated, List<String> failed, List<St
 
     /** Returns the verdict so far. It is unknown while any checker has failed or has yet to run. */
     public Verdict verdict() {
-        if (!violated.isEmpty()) {
-            return Verdict.INVALID;
-        }
-        return failed.isEmpty() && deferred.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
+        return Judge.verdict(!violated.isEmpty(), !failed.isEmpty() || !deferred.isEmpty());
     }
 
     /** Returns a short phrase for a progress line, such as {@code valid so far}. */

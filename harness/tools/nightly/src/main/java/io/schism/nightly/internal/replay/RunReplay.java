@@ -195,9 +195,6 @@ public final class RunReplay implements Replayer.Recording {
         Optional<Failure> found = stored.orElseThrow().readFailures().stream()
                 .filter(reproducer::isReproducedBy)
                 .findFirst();
-        if (found.isPresent() && verdict == Verdict.INVALID) {
-            return trial(Finding.FAILED, verdict, found.get().message(), differences, stored);
-        }
         Optional<String> doubt = differences.stream()
                 .filter(Difference::decisive)
                 .map(difference -> "the replay diverged: " + difference.description())
@@ -205,29 +202,15 @@ public final class RunReplay implements Replayer.Recording {
                 .or(() -> Judge.gap(result.get()))
                 .or(() -> Optional.of(outcome.reason()).filter(reason -> verdict == Verdict.UNKNOWN))
                 .or(() -> loss);
-        if (verdict == Verdict.INVALID) {
-            return trial(
-                    doubt.isPresent() || stored.orElseThrow().failedFast() ? Finding.INCONCLUSIVE : Finding.PASSED,
-                    verdict,
-                    outcome.reason(),
-                    differences,
-                    stored);
-        }
-        if (doubt.isPresent()) {
-            return trial(
-                    found.isPresent() ? Finding.FAILED : Finding.INCONCLUSIVE,
-                    Verdict.UNKNOWN,
-                    doubt.get(),
-                    differences,
-                    stored);
-        }
+        boolean invalid = verdict == Verdict.INVALID;
+        boolean incomplete =
+                doubt.isPresent() || (invalid && stored.orElseThrow().failedFast());
         // A baseline that accepts the failure decides the verdict, but does not fix the bug.
-        return trial(
-                found.isPresent() ? Finding.FAILED : Finding.PASSED,
-                verdict,
-                result.get().failed() ? outcome.reason() : "no violation",
-                differences,
-                stored);
+        Finding finding = found.isPresent() ? Finding.FAILED : incomplete ? Finding.INCONCLUSIVE : Finding.PASSED;
+        String reason = invalid
+                ? found.map(Failure::message).orElse(outcome.reason())
+                : doubt.orElse(result.get().failed() ? outcome.reason() : "no violation");
+        return trial(finding, Judge.verdict(invalid, incomplete), reason, differences, stored);
     }
 
     /** Lists the faults that were not injected or hit another role, and then the conditions that were not met. */

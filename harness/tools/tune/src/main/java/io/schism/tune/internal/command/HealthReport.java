@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.result.Result;
@@ -54,8 +55,8 @@ record HealthReport(Verdict verdict, String json, String text) {
         StallProfile stalls = StallProfile.observed(diagnosis.observed(), 1, Optional.empty());
         List<Objection> objections = Objection.toInput(diagnosis.observed());
         boolean stalled = stalls.longest().compareTo(StallProfile.LONG) > 0;
-        boolean unknown = !stalled && !objections.isEmpty();
-        Verdict verdict = unknown ? Verdict.UNKNOWN : stalled ? Verdict.INVALID : Verdict.VALID;
+        Verdict verdict = Judge.verdict(stalled, !objections.isEmpty());
+        boolean unknown = verdict == Verdict.UNKNOWN;
         String reason = unknown
                 ? "No setting can be approved: " + objections.get(0).text()
                 : "A single member, or a pair, cannot fail over, so no timeout helps"
