@@ -40,6 +40,7 @@ class ArchitectureTest {
     /** The readers and writers of stored records outside the {@code store} and {@code format} packages. */
     private static final String READERS_AND_WRITERS =
             ".*\\.(BaselineFile|CallerFormats|CampaignSummary|CampaignJob\\$Assignment|CampaignRow"
+                    + "|CampaignFindings|FailureTally"
                     + "|CampaignIndex|CampaignShard|EarlierChecks|InjectedFault|LostNights|PlanFormats|Recordings|ReferenceTrials\\$Choice|RunProcess\\$StartedRun"
                     + "|RemoteShards|ResultFile|StoredPlan|TrialLog|TrialRunner|TuneReport|TuningRow)(\\$.*)?";
 

@@ -142,7 +142,7 @@ public final class ComparisonFormats {
         };
     }
 
-    private static StoredFailure.Sampled storedTrials(Sampled trials) {
+    public static StoredFailure.Sampled storedTrials(Sampled trials) {
         return new StoredFailure.Sampled(
                 "sampled",
                 stored(trials.build()),
@@ -153,7 +153,7 @@ public final class ComparisonFormats {
                 trials.decidedBy() == null ? null : storedTrials(trials.decidedBy()));
     }
 
-    private static Sampled readTrials(StoredFailure.Sampled stored) {
+    public static Sampled readTrials(StoredFailure.Sampled stored) {
         return new Sampled(
                 read(stored.build()),
                 read(stored.reference()),
@@ -163,11 +163,11 @@ public final class ComparisonFormats {
                 stored.decidedBy() == null ? null : readTrials(stored.decidedBy()));
     }
 
-    private static StoredFailure.Rate stored(Trials trials) {
+    public static StoredFailure.Rate stored(Trials trials) {
         return new StoredFailure.Rate(trials.failed(), trials.played());
     }
 
-    private static Trials read(StoredFailure.Rate stored) {
+    public static Trials read(StoredFailure.Rate stored) {
         return new Trials(stored.failed(), stored.played());
     }
 

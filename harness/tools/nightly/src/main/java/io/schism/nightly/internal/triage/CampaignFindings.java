@@ -5,10 +5,12 @@ import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.format.OtherShards;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
@@ -36,6 +38,11 @@ public final class CampaignFindings {
 
     public static final CampaignFindings NONE = new CampaignFindings(Map.of(), Map.of());
 
+    private static final StoredFormat<CampaignFindings> FORMAT = OtherShards.FORMAT.as(
+            stored -> sum(stored.tallies().stream().map(FailureTally::read), stored.episodes()),
+            all -> new OtherShards(
+                    all.tallies.values().stream().map(FailureTally::stored).toList(), all.episodes));
+
     /** Up to this p-value, with Bonferroni's correction for all series, a run's own trials contradict an old failure. */
     private static final double CONTRADICTION = 0.05;
 
@@ -44,8 +51,6 @@ public final class CampaignFindings {
 
     /** The {@linkplain CampaignMetrics#sufficiency sufficiency} of all searches that lack nothing else, by target. */
     private final Map<String, Double> episodes;
-
-    private record Stored(List<FailureTally> tallies, Map<String, Double> episodes) {}
 
     private CampaignFindings(Map<List<String>, FailureTally> tallies, Map<String, Double> episodes) {
         this.tallies = tallies;
@@ -64,9 +69,7 @@ public final class CampaignFindings {
     /** Returns the findings of a campaign or a shard, with the latest that it has received from the other shards. */
     public static CampaignFindings knownTo(CampaignDirectory shard, Gate gate) {
         return of(shard.runs(), gate)
-                .plus(StoredJson.readFile(shard.path().resolve(FILE), Stored.class)
-                        .map(others -> sum(others.tallies.stream(), others.episodes))
-                        .orElse(NONE));
+                .plus(StoredJson.readFile(shard.path().resolve(FILE), FORMAT).orElse(NONE));
     }
 
     private static CampaignFindings sum(Stream<FailureTally> all, Map<String, Double> episodes) {
@@ -117,7 +120,7 @@ public final class CampaignFindings {
 
     /** Returns the content of {@value #FILE}. */
     public String json() {
-        return Json.line(new Stored(List.copyOf(tallies.values()), episodes));
+        return Json.line(FORMAT.members(this));
     }
 
     /** Returns whether no earlier run of these findings had a failure with the same status. */

@@ -1,6 +1,9 @@
 package io.schism.nightly.internal.triage;
 
 import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nightly.internal.format.OtherShards;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.store.ComparisonFormats;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import io.schism.results.spi.verdict.Status;
@@ -9,10 +12,12 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +57,22 @@ record FailureTally(
             long lead = Math.max(0, trials.build().played() - trials.reference().played());
             long unpaired = Math.min(lead, trials.build().failed());
             return new Pool(1, trials.build(), trials.reference(), unpaired, started, trials.ordinal());
+        }
+
+        static Pool read(OtherShards.Pool sum) {
+            Trials build = ComparisonFormats.read(sum.build());
+            Trials reference = ComparisonFormats.read(sum.reference());
+            return new Pool(sum.series(), build, reference, sum.unpaired(), sum.began(), sum.ordinal());
+        }
+
+        OtherShards.Pool stored() {
+            return new OtherShards.Pool(
+                    series,
+                    ComparisonFormats.stored(build),
+                    ComparisonFormats.stored(reference),
+                    unpaired,
+                    began,
+                    ordinal);
         }
 
         Pool plus(Pool other) {
@@ -95,6 +116,35 @@ record FailureTally(
                 trials.seenOnReference() || trials.reference().failed() > 0,
                 status == Status.UNDECIDED ? Map.of() : Map.of(status, trials.deciding()),
                 trials.played() == 0 ? null : Pool.of(trials, started));
+    }
+
+    static FailureTally read(OtherShards.Tally stored) {
+        Function<String, Status> status = name -> StoredFormat.constant(Status.class, name);
+        return new FailureTally(
+                stored.target(),
+                stored.id(),
+                stored.bug(),
+                convert(stored.first(), status, time -> time),
+                stored.onReference(),
+                convert(stored.verdicts(), status, ComparisonFormats::readTrials),
+                stored.pool() == null ? null : Pool.read(stored.pool()));
+    }
+
+    OtherShards.Tally stored() {
+        return new OtherShards.Tally(
+                target,
+                id,
+                bug,
+                convert(first, Status::id, time -> time),
+                onReference,
+                convert(verdicts, Status::id, ComparisonFormats::storedTrials),
+                pool == null ? null : pool.stored());
+    }
+
+    private static <K, V, L, W> Map<L, W> convert(Map<K, V> map, Function<K, L> ofKey, Function<V, W> ofValue) {
+        Map<L, W> converted = new LinkedHashMap<>();
+        map.forEach((key, value) -> converted.put(ofKey.apply(key), ofValue.apply(value)));
+        return converted;
     }
 
     /** Returns the sum with another tally of the same failure. */
