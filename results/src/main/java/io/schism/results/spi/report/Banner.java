@@ -31,11 +31,6 @@ public record Banner(
      */
     public record Remark(String label, String text, String section) {}
 
-    /** Returns a banner with nothing but the opening and a heading. */
-    public static Banner of(Opening opening, String heading) {
-        return new Banner(opening, heading, List.of(), "", false, false);
-    }
-
     String color() {
         return opening.color().id();
     }

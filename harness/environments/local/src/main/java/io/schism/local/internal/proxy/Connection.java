@@ -350,11 +350,7 @@ final class Connection {
             Supplier<Tappable.Flow> observer,
             String preamble,
             String greeting,
-            Supplier<Optional<Termination>> tls) {
-        Route(LinkState forward, LinkState backward, InetSocketAddress target, Supplier<Tappable.Flow> observer) {
-            this(forward, backward, target, observer, "", "", Optional::empty);
-        }
-    }
+            Supplier<Optional<Termination>> tls) {}
 
     /** The nodes at the ends of a route, and their keys. */
     record Termination(Link link, KeyRing keys) {}
