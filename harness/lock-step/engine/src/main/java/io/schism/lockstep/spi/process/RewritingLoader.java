@@ -33,6 +33,12 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
             Pattern.compile("io\\.schism\\.(api|base|checkers|nemesis|workloads|results|statemachine"
                     + "|lockstep\\.spi\\.(application|process))\\.|io\\.schism\\.lockstep\\.[A-Z]");
 
+    /**
+     * The binding of a native library, which each build loads once and as it is. Copies of the library would share some
+     * of their symbols, and crash the JVM after one of them has been unloaded with its class loader.
+     */
+    private static final String NATIVE_BINDING = "org.rocksdb.";
+
     private static final Map<Source, Library> LIBRARIES = new ConcurrentHashMap<>();
 
     /** The process that ran last. It stands for its episode, because a foreign thread does not show its node. */
@@ -71,6 +77,11 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
         @Nullable URL resource(String name) {
             URL url = preferred.findResource(name);
             return url == null ? fallback.getResource(name) : url;
+        }
+
+        Class<?> unchanged(String name) throws ClassNotFoundException {
+            return (preferred.findResource(name.replace('.', '/') + ".class") == null ? fallback : preferred)
+                    .loadClass(name);
         }
 
         Optional<byte[]> classFile(String internalName) {
@@ -144,6 +155,9 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     protected Class<?> findClass(String name) throws ClassNotFoundException {
         if (SHARED.matcher(name).lookingAt()) {
             return RewritingLoader.class.getClassLoader().loadClass(name);
+        }
+        if (name.startsWith(NATIVE_BINDING)) {
+            return library.unchanged(name);
         }
         try {
             byte[] bytes = library.rewritten
