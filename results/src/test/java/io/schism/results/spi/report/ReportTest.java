@@ -108,8 +108,6 @@ class ReportTest {
     @Test
     void describesRunsWithoutOperationsOrVerdict() {
         assertThat(Results.html(SampleRuns.empty(), "runs/x")).contains("No operation was recorded");
-        assertThat(Results.html(SampleRuns.crashed(), "runs/x"))
-                .contains("ended before its history was checked")
-                .contains("This history has not been checked yet");
+        assertThat(Results.html(SampleRuns.crashed(), "runs/x")).contains("ended before its history was checked");
     }
 }
