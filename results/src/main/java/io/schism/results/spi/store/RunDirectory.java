@@ -294,9 +294,7 @@ public final class RunDirectory {
 
     /** Returns the violations and exceeded limits by kind; at least one if the run is invalid, and otherwise none. */
     public List<Failure> readFailures() {
-        return readVerdict(stored ->
-                        stored.failures().stream().map(VerdictFormats::read).toList())
-                .orElse(List.of());
+        return readVerdict(VerdictFormats::failures).orElse(List.of());
     }
 
     /** Returns failures of this run that were read from a file, each with its evidence if {@code verdict.json} lists it. */

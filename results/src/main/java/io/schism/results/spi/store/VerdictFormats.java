@@ -146,6 +146,18 @@ public final class VerdictFormats {
                 Boolean.TRUE.equals(stored.failedFast()));
     }
 
+    /** Returns the listed failures. Those of a file that lists none follow from its checkers and its known bug. */
+    static List<Failure> failures(StoredVerdict stored) {
+        if (!stored.failures().isEmpty()) {
+            return stored.failures().stream().map(VerdictFormats::read).toList();
+        }
+        StoredVerdict.Bug label = stored.knownBug();
+        String bug = label != null && label.confirmed() ? label.id() : "";
+        return read(stored).failures().stream()
+                .map(failure -> failure.exceedsLimit() ? failure : failure.causedBy(bug))
+                .toList();
+    }
+
     private static StoredVerdict.Bug stored(BugLabel bug) {
         return new StoredVerdict.Bug(
                 bug.id(), bug.confirmed(), bug.reason(), bug.workaround(), bug.standalone(), bug.documented());
