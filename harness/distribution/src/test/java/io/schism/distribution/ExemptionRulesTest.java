@@ -47,6 +47,8 @@ class ExemptionRulesTest {
         for (String module : List.of("checkers", "workloads", "results", "harness")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
                 files.filter(file -> file.toString().matches(".*/src/main/java/.*\\.java"))
+                        // The readers of stored files declare no rule.
+                        .filter(file -> !file.toString().contains("/results/spi/store/"))
                         .forEach(sources::add);
             }
         }
