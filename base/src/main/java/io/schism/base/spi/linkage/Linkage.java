@@ -49,12 +49,12 @@ public final class Linkage {
 
     /** Like {@link #explain(Throwable)}, for code that a known loader has loaded. */
     public static Optional<String> explain(Throwable thrown, ClassLoader loader) {
-        return Explanation.of(chain(thrown), new ClassOrigins(loader), Optional.empty());
+        return LinkageExplanation.of(chain(thrown), new ClassOrigins(loader), Optional.empty());
     }
 
     /** Like {@link #explain(Throwable)}, for an error from loading a class, which the stack trace does not name. */
     public static Optional<String> explainLoading(String className, Throwable thrown, ClassLoader loader) {
-        return Explanation.of(chain(thrown), new ClassOrigins(loader), Optional.of(className));
+        return LinkageExplanation.of(chain(thrown), new ClassOrigins(loader), Optional.of(className));
     }
 
     /** Returns the explanation of a throwable if there is one, and otherwise its {@link Throwable#toString}. */

@@ -129,7 +129,7 @@ public final class LinkageLog {
      * @param classPath has the resources of the JVM that wrote the log
      */
     public Optional<String> explain(ClassLoader classPath) {
-        return found ? Explanation.of(chain(), new ClassOrigins(classPath), Optional.empty()) : Optional.empty();
+        return found ? LinkageExplanation.of(chain(), new ClassOrigins(classPath), Optional.empty()) : Optional.empty();
     }
 
     private List<Thrown> chain() {

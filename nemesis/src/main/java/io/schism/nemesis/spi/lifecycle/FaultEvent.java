@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param planned the plan entry
  * @param effects what the fault declares that it does
  * @param time nanoseconds since the start of the run: when the effect began for {@link Begun}, when it ended for
- *     {@link Healed}, and when the injection started for {@link Problem.Kind#PARTIALLY_INJECTED}
+ *     {@link Healed}, and when the injection started for {@link NemesisProblem.Kind#PARTIALLY_INJECTED}
  * @param name the fault's display name, or its label if no targets have been chosen yet
  * @param targets the targeted nodes
  * @param what the event's type and details
@@ -47,7 +47,8 @@ public record FaultEvent(
     }
 
     /** The type-specific part of an event. */
-    public sealed interface Details permits Planned, Triggered, Skipped, Aborted, Begun, Evidence, Healed, Problem {
+    public sealed interface Details
+            permits Planned, Triggered, Skipped, Aborted, Begun, Evidence, Healed, NemesisProblem {
         /** Returns the event type as written to {@code faults.jsonl}, such as {@code begun}. */
         String event();
     }
@@ -98,7 +99,7 @@ public record FaultEvent(
 
     /**
      * The injection failed, and may have disturbed its targets until it was rolled back. A {@link Skipped} or
-     * {@link Problem} event gives the reason.
+     * {@link NemesisProblem} event gives the reason.
      *
      * @param latency the time from the start of the injection to its failure
      * @param rolledBack false if the rollback failed too, so that the effect may last until the end of the run

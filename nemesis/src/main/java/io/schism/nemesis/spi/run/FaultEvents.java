@@ -9,7 +9,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Details;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Skipped;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.nemesis.spi.run.NemesisSummary.Missed;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class FaultEvents {
     private final LongSupplier clock;
     private final Consumer<FaultEvent> listener;
     private final Map<Class<?>, Integer> counts = new HashMap<>();
-    private final List<Problem> problems = new ArrayList<>();
+    private final List<NemesisProblem> problems = new ArrayList<>();
     private final Map<String, List<Duration>> latencies = new LinkedHashMap<>();
     private final List<Missed> missed = new ArrayList<>();
     private final List<PlannedFault> exercised = new ArrayList<>();
@@ -75,8 +75,9 @@ final class FaultEvents {
         exercised.add(fault);
     }
 
-    synchronized void problem(PlannedFault fault, String name, List<Node> targets, Problem.Kind kind, String message) {
-        Problem problem = new Problem(fault.id(), kind, message);
+    synchronized void problem(
+            PlannedFault fault, String name, List<Node> targets, NemesisProblem.Kind kind, String message) {
+        NemesisProblem problem = new NemesisProblem(fault.id(), kind, message);
         problems.add(problem);
         event(fault, name, targets, problem);
     }
@@ -87,20 +88,20 @@ final class FaultEvents {
      */
     synchronized void partiallyInjected(
             PlannedFault fault, long since, String name, List<Node> targets, String reason) {
-        Problem problem = new Problem(
-                fault.id(), Problem.Kind.PARTIALLY_INJECTED, name + " was only partially injected: " + reason);
+        NemesisProblem problem = new NemesisProblem(
+                fault.id(), NemesisProblem.Kind.PARTIALLY_INJECTED, name + " was only partially injected: " + reason);
         problems.add(0, problem);
         emit(fault, since, name, targets, problem);
     }
 
     /** Removes from the summary that a fault could not be healed. The event remains in the log. */
     synchronized void withdrawNotHealed(int fault) {
-        problems.removeIf(problem -> problem.fault() == fault && problem.kind() == Problem.Kind.NOT_HEALED);
+        problems.removeIf(problem -> problem.fault() == fault && problem.kind() == NemesisProblem.Kind.NOT_HEALED);
     }
 
     /** Records a failure of the nemesis itself. */
     synchronized void nemesisFailed(String message) {
-        problems.add(new Problem(0, Problem.Kind.DIED, message));
+        problems.add(new NemesisProblem(0, NemesisProblem.Kind.DIED, message));
     }
 
     synchronized NemesisSummary summary() {
@@ -127,9 +128,9 @@ final class FaultEvents {
             listener.accept(event);
         } catch (RuntimeException e) {
             // The listener writes files. A full disk must not prevent healing, but the run can no longer be valid.
-            problems.add(new Problem(
+            problems.add(new NemesisProblem(
                     event.planned().id(),
-                    Problem.Kind.DIED,
+                    NemesisProblem.Kind.DIED,
                     "the event " + event.what().getClass().getSimpleName() + " could not be recorded: " + e));
         }
     }

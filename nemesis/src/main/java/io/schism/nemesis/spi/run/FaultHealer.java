@@ -8,7 +8,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,6 +154,10 @@ final class FaultHealer {
 
     private void report(Injected fault, String predicate) {
         events.problem(
-                fault.planned(), fault.name(), fault.targets(), Problem.Kind.NOT_HEALED, fault.name() + predicate);
+                fault.planned(),
+                fault.name(),
+                fault.targets(),
+                NemesisProblem.Kind.NOT_HEALED,
+                fault.name() + predicate);
     }
 }

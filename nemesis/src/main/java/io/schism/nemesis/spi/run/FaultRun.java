@@ -21,7 +21,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Aborted;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Before;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Begun;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Evidence;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.nemesis.spi.run.ActiveFaults.Admission;
 import java.time.Duration;
 import java.util.Collections;
@@ -126,7 +126,7 @@ final class FaultRun implements Runnable {
         } catch (PartialInjectionException e) {
             unhealed = true; // already reported
         } catch (FaultException e) {
-            problem(Problem.Kind.NOT_INJECTED, e.getMessage());
+            problem(NemesisProblem.Kind.NOT_INJECTED, e.getMessage());
         } finally {
             var _ = controls.takeAssumedLeader(planned);
             var unusedChoice = controls.takeChoice(planned);
@@ -423,7 +423,7 @@ final class FaultRun implements Runnable {
             // The fault had nothing to affect, or the run ended first. Report it as unverified.
             events.unverified(planned, name, "no measurable effect: " + last.message());
         } else {
-            problem(Problem.Kind.NOT_VERIFIED, name + " ended before it was healed: " + last.message());
+            problem(NemesisProblem.Kind.NOT_VERIFIED, name + " ended before it was healed: " + last.message());
         }
     }
 
@@ -497,7 +497,7 @@ final class FaultRun implements Runnable {
         events.skipped(planned, name, targets, reason);
     }
 
-    private void problem(Problem.Kind kind, @Nullable String message) {
+    private void problem(NemesisProblem.Kind kind, @Nullable String message) {
         events.problem(planned, name, targets, kind, String.valueOf(message));
     }
 }

@@ -2,7 +2,7 @@ package io.schism.nemesis.spi.run;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.plan.PlannedFault;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -35,7 +35,7 @@ public record NemesisSummary(
         int healed,
         List<Missed> missed,
         List<PlannedFault> exercised,
-        List<Problem> problems,
+        List<NemesisProblem> problems,
         Map<String, List<Duration>> latencies) {
     /**
      * A fault that was skipped or had no measurable effect.
@@ -134,10 +134,10 @@ public record NemesisSummary(
     }
 
     /** Returns the first problem that left a fault in effect, and so may have caused the others. */
-    public Optional<Problem> lastingProblem() {
+    public Optional<NemesisProblem> lastingProblem() {
         return problems.stream()
-                .filter(problem ->
-                        problem.kind() == Problem.Kind.PARTIALLY_INJECTED || problem.kind() == Problem.Kind.NOT_HEALED)
+                .filter(problem -> problem.kind() == NemesisProblem.Kind.PARTIALLY_INJECTED
+                        || problem.kind() == NemesisProblem.Kind.NOT_HEALED)
                 .findFirst();
     }
 

@@ -20,7 +20,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Evidence;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Skipped;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.nemesis.spi.plan.Plan;
 import java.time.Duration;
 import java.util.Collections;
@@ -154,13 +154,13 @@ class NemesisTest {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().problems())
-                    .extracting(Problem::kind)
-                    .containsExactly(Problem.Kind.PARTIALLY_INJECTED, Problem.Kind.NOT_INJECTED);
+                    .extracting(NemesisProblem::kind)
+                    .containsExactly(NemesisProblem.Kind.PARTIALLY_INJECTED, NemesisProblem.Kind.NOT_INJECTED);
             assertThat(nemesis.summary().describe())
                     .startsWith("scripted n1 was only partially injected: the disk is full (and 1 more problem)");
             assertThat(events)
-                    .filteredOn(event -> event.what() instanceof Problem problem
-                            && problem.kind() == Problem.Kind.PARTIALLY_INJECTED)
+                    .filteredOn(event -> event.what() instanceof NemesisProblem problem
+                            && problem.kind() == NemesisProblem.Kind.PARTIALLY_INJECTED)
                     .extracting(FaultEvent::time)
                     .containsExactly(5L);
         }
@@ -290,7 +290,7 @@ class NemesisTest {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().problems())
-                    .extracting(Problem::message)
+                    .extracting(NemesisProblem::message)
                     .containsExactly("scripted n1 ended before it was healed: n1 is running");
         }
     }
@@ -304,8 +304,8 @@ class NemesisTest {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().problems())
-                    .containsExactly(new Problem(1, Problem.Kind.NOT_INJECTED, "nft: permission denied"));
-            assertThat(kinds(1)).containsExactly(Planned.class, Aborted.class, Problem.class);
+                    .containsExactly(new NemesisProblem(1, NemesisProblem.Kind.NOT_INJECTED, "nft: permission denied"));
+            assertThat(kinds(1)).containsExactly(Planned.class, Aborted.class, NemesisProblem.class);
         }
     }
 
@@ -398,14 +398,14 @@ class NemesisTest {
         hang(fault, release);
         try (Nemesis nemesis = nemesis(catalog())) {
             nemesis.start(plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)));
-            awaitCondition(() -> kinds(1).contains(Problem.class) && kinds(2).contains(Healed.class));
+            awaitCondition(() -> kinds(1).contains(NemesisProblem.class) && kinds(2).contains(Healed.class));
 
             assertThat(nemesis.summary().problems())
-                    .extracting(Problem::message)
+                    .extracting(NemesisProblem::message)
                     .containsExactly("scripted n1 timed out after 1000 ms");
             release.countDown();
             assertThat(nemesis.await(LONG)).isTrue();
-            assertThat(kinds(1)).containsExactly(Planned.class, Problem.class, Begun.class, Healed.class);
+            assertThat(kinds(1)).containsExactly(Planned.class, NemesisProblem.class, Begun.class, Healed.class);
             assertThat(fault.activeCount).hasValue(0);
             assertThat(fault.healAttempts).hasValue(1);
         }
@@ -418,7 +418,7 @@ class NemesisTest {
         hang(other, release);
         try (Nemesis nemesis = nemesis(catalog())) {
             nemesis.start(plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)));
-            awaitCondition(() -> kinds(2).contains(Problem.class));
+            awaitCondition(() -> kinds(2).contains(NemesisProblem.class));
             release.countDown();
             assertThat(nemesis.await(LONG)).isTrue();
 
@@ -435,11 +435,11 @@ class NemesisTest {
         FaultCatalog destructive = new FaultCatalog(List.of(wiping.family(), damaging.family()), List.of());
         try (Nemesis nemesis = nemesis(destructive)) {
             int id = nemesis.inject("wiping", "any", Map.of());
-            awaitCondition(() -> kinds(id).contains(Problem.class));
+            awaitCondition(() -> kinds(id).contains(NemesisProblem.class));
 
             assertThat(skipReason(nemesis, "damaging", "any", Map.of()))
                     .isEqualTo("together with the active faults it would leave no majority with intact data");
-            assertThat(kinds(id)).containsExactly(Problem.class);
+            assertThat(kinds(id)).containsExactly(NemesisProblem.class);
             release.countDown();
         }
         assertThat(kinds(1)).containsSubsequence(Begun.class, Healed.class);
@@ -453,12 +453,12 @@ class NemesisTest {
         Nemesis nemesis =
                 nemesis(catalog(), new NemesisOptions(second, SHORT, Duration.ZERO, Duration.ZERO, Duration.ZERO));
         nemesis.start(plan(planned(1, "scripted", SHORT)));
-        awaitCondition(() -> kinds(1).contains(Problem.class));
+        awaitCondition(() -> kinds(1).contains(NemesisProblem.class));
 
         nemesis.stop();
 
         assertThat(nemesis.summary().problems())
-                .extracting(Problem::message)
+                .extracting(NemesisProblem::message)
                 .containsExactly("scripted n1 timed out after 1000 ms", "nemesis fault 1 did not stop within 1 s");
         release.countDown();
         assertThat(nemesis.await(LONG)).isTrue();
@@ -471,7 +471,7 @@ class NemesisTest {
         fault.waits = SHORT;
         try (Nemesis nemesis = nemesis(catalog(), new NemesisOptions(LONG, LONG, SHORT, Duration.ZERO, SHORT))) {
             nemesis.start(plan(planned(1, "scripted", SHORT)));
-            awaitCondition(() -> kinds(1).contains(Problem.class));
+            awaitCondition(() -> kinds(1).contains(NemesisProblem.class));
             release.countDown();
 
             assertThat(nemesis.summary().problems().get(0).message()).endsWith("timed out after 100 ms");
@@ -507,12 +507,14 @@ class NemesisTest {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().hasNoProblems()).isFalse();
-            assertThat(nemesis.summary().problems()).extracting(Problem::kind).containsExactly(Problem.Kind.NOT_HEALED);
+            assertThat(nemesis.summary().problems())
+                    .extracting(NemesisProblem::kind)
+                    .containsExactly(NemesisProblem.Kind.NOT_HEALED);
             assertThat(last(1).what())
                     .isEqualTo(
-                            new Problem(
+                            new NemesisProblem(
                                     1,
-                                    Problem.Kind.NOT_HEALED,
+                                    NemesisProblem.Kind.NOT_HEALED,
                                     "scripted n1 could not be healed: healing scripted n1 failed: java.lang.IllegalStateException: gone"));
         }
     }
@@ -528,7 +530,7 @@ class NemesisTest {
             injectAndVerify(nemesis, "scripted", "any", Map.of());
             injectAndVerify(nemesis, "other", "any", Map.of());
             nemesis.heal(1);
-            awaitCondition(() -> kinds(1).contains(Problem.class));
+            awaitCondition(() -> kinds(1).contains(NemesisProblem.class));
             nemesis.stop();
 
             nemesis.retryHealing(() -> false);
@@ -577,8 +579,10 @@ class NemesisTest {
 
             assertThat(attempts).hasValue(1);
             assertThat(nemesis.summary().problems())
-                    .containsExactly(new Problem(
-                            1, Problem.Kind.NOT_HEALED, "scripted n1 could not be healed: the engine was restarted"));
+                    .containsExactly(new NemesisProblem(
+                            1,
+                            NemesisProblem.Kind.NOT_HEALED,
+                            "scripted n1 could not be healed: the engine was restarted"));
         }
     }
 
@@ -594,7 +598,9 @@ class NemesisTest {
         nemesis.stop();
 
         assertThat(other.activeCount).hasValue(0);
-        assertThat(nemesis.summary().problems()).extracting(Problem::kind).contains(Problem.Kind.NOT_HEALED);
+        assertThat(nemesis.summary().problems())
+                .extracting(NemesisProblem::kind)
+                .contains(NemesisProblem.Kind.NOT_HEALED);
         never.countDown();
     }
 
@@ -647,7 +653,7 @@ class NemesisTest {
         assertThat(fault.activeCount).hasValue(0);
         assertThat(other.activeCount).hasValue(0);
         assertThat(nemesis.summary().problems())
-                .extracting(Problem::message)
+                .extracting(NemesisProblem::message)
                 .anySatisfy(message ->
                         assertThat(message).isEqualTo("nemesis fault 2 died: java.lang.StackOverflowError: scripted"));
     }

@@ -12,7 +12,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Evidence;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Triggered;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.results.spi.format.FaultLine;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -33,7 +33,7 @@ public final class FaultLines {
         Optional<Begun> begun = as(event, Begun.class);
         Optional<Evidence> evidence = as(event, Evidence.class);
         Optional<Healed> healed = as(event, Healed.class);
-        Optional<Problem> problem = as(event, Problem.class);
+        Optional<NemesisProblem> problem = as(event, NemesisProblem.class);
         Optional<Duration> latency = begun.map(Begun::latency).or(() -> healed.map(Healed::latency));
         return new FaultLine(
                 event.id(),
@@ -69,7 +69,7 @@ public final class FaultLines {
                         .orElse(null),
                 evidence.map(it -> Json.members(it.measurements())).orElse(null),
                 problem.map(it -> it.kind().id()).orElse(""),
-                problem.map(Problem::message).orElse(""));
+                problem.map(NemesisProblem::message).orElse(""));
     }
 
     private static <D extends FaultEvent.Details> Optional<D> as(FaultEvent event, Class<D> type) {

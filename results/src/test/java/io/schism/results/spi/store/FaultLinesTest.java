@@ -16,7 +16,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Skipped;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Triggered;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.results.spi.format.FaultLine;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,9 @@ class FaultLinesTest {
                 "'verified':false,'message':'slow','measurements':{'n2':1500000}");
         assertLine(new Healed(TIME, 2), "healed", "'latency':1500000,'attempts':2,'millis':1.5");
         assertLine(
-                new Problem(3, Problem.Kind.NOT_HEALED, "stuck"), "problem", "'kind':'not-healed','problem':'stuck'");
+                new NemesisProblem(3, NemesisProblem.Kind.NOT_HEALED, "stuck"),
+                "problem",
+                "'kind':'not-healed','problem':'stuck'");
     }
 
     private static void assertLine(FaultEvent.Details what, String event, String keys) {

@@ -18,7 +18,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Begun;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Evidence;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.Results;
 import io.schism.results.spi.run.RunInfo;
@@ -131,7 +131,11 @@ class RunStoreTest {
             log.append(FaultLines.of(new FaultEvent(
                     pause, 20, "pause n1", n1, new Begun(Duration.ofMillis(1), Duration.ZERO, Before.UNKNOWN, cut))));
             log.append(FaultLines.of(new FaultEvent(
-                    pause, 30, "pause n1", n1, new Problem(2, Problem.Kind.NOT_HEALED, "cannot be resumed"))));
+                    pause,
+                    30,
+                    "pause n1",
+                    n1,
+                    new NemesisProblem(2, NemesisProblem.Kind.NOT_HEALED, "cannot be resumed"))));
         }
         assertThat(Files.readAllLines(run.faultsFile()))
                 .extracting(line -> line.replace('"', '\''))

@@ -15,7 +15,7 @@ import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.results.spi.ApplicationEvents;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -151,7 +151,7 @@ public final class AccompaniedRun {
                 throw new IllegalStateException("interrupted while healing a fault");
             }
         }
-        events(fault, Problem.class).findFirst().ifPresent(problem -> {
+        events(fault, NemesisProblem.class).findFirst().ifPresent(problem -> {
             throw new IllegalStateException(problem.message());
         });
     }

@@ -15,7 +15,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Aborted;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Begun;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.FaultLines;
 import io.schism.results.spi.store.JsonLines;
@@ -83,7 +83,8 @@ public final class FaultRecorder implements AutoCloseable {
             record(fault, Phase.HEALED);
         } else if (event.what() instanceof Aborted aborted) {
             recordAttempt(event, aborted);
-        } else if (event.what() instanceof Problem problem && problem.kind() == Problem.Kind.PARTIALLY_INJECTED) {
+        } else if (event.what() instanceof NemesisProblem problem
+                && problem.kind() == NemesisProblem.Kind.PARTIALLY_INJECTED) {
             record(fault, Phase.PARTIALLY_INJECTED, new Onset(event.time()));
         }
     }

@@ -31,7 +31,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.recording.RunRecording;
 import io.schism.core.spi.recording.UnsavedWrites;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
@@ -299,8 +299,8 @@ final class RunRecovery implements RecoveryCheck.Run {
             return Optional.empty();
         }
         if (summary.problems().stream()
-                .map(Problem::kind)
-                .anyMatch(kind -> kind == Problem.Kind.DIED || kind == Problem.Kind.PARTIALLY_INJECTED)) {
+                .map(NemesisProblem::kind)
+                .anyMatch(kind -> kind == NemesisProblem.Kind.DIED || kind == NemesisProblem.Kind.PARTIALLY_INJECTED)) {
             return Optional.of("the nemesis failed");
         }
         events.catchUp();

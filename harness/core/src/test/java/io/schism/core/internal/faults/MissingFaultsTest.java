@@ -21,7 +21,7 @@ import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.FaultSource.Missing;
 import io.schism.nemesis.spi.run.Nemesis;
@@ -201,7 +201,7 @@ class MissingFaultsTest {
         PlannedFault kill = new PlannedFault(7, Duration.ZERO, Duration.ZERO, "kill", "one", 1, Map.of());
         events.publish(new FaultChanged(new FaultEvent(kill, 0, "kill n2", List.of(), new FaultEvent.Planned(kill))));
         List<NemesisSummary.Missed> missed = List.of(new NemesisSummary.Missed(kill, "kill n2", false, "no luck"));
-        List<Problem> errors = List.of(new Problem(7, Problem.Kind.NOT_INJECTED, "n2 is gone"));
+        List<NemesisProblem> errors = List.of(new NemesisProblem(7, NemesisProblem.Kind.NOT_INJECTED, "n2 is gone"));
 
         problems.faults(new NemesisSummary(1, 0, 0, 0, missed, List.of(), errors, Map.of()));
 

@@ -20,7 +20,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Begun;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Skipped;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.nemesis.spi.plan.Plan;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
@@ -138,7 +138,11 @@ class FaultRecorderTest {
             run.fault(new FaultEvent(KILL, 40, "kill n2", N2, new Healed(Duration.ofMillis(8), 2)));
             run.fault(new FaultEvent(PAUSE, 50, "pause@one", List.of(), new Skipped("the run ended first")));
             run.fault(new FaultEvent(
-                    PAUSE, 60, "pause@one", List.of(), new Problem(2, Problem.Kind.NOT_INJECTED, "no such process")));
+                    PAUSE,
+                    60,
+                    "pause@one",
+                    List.of(),
+                    new NemesisProblem(2, NemesisProblem.Kind.NOT_INJECTED, "no such process")));
             history = run.recorder().history();
         }
 

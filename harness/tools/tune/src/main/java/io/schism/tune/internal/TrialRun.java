@@ -19,7 +19,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -325,7 +325,7 @@ final class TrialRun {
                 if (step.isInstance(event.what())) {
                     return event;
                 }
-                if (event.what() instanceof Problem || event.what() instanceof FaultEvent.Planned) {
+                if (event.what() instanceof NemesisProblem || event.what() instanceof FaultEvent.Planned) {
                     throw new EnvironmentException(event.name() + " failed; see "
                             + cluster().directory().faultsFile());
                 }

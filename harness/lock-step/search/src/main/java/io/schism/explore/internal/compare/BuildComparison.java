@@ -201,15 +201,15 @@ public final class BuildComparison {
 
     /** Handles the violations that are plainly an application's or its library's, and returns the others. */
     private List<Occurrence> attribute(Episode episode, List<Occurrence> violations) throws IOException {
-        Attribution attribution = Attribution.of(episode, reference, catalog);
+        Blame blame = Blame.of(episode, reference, catalog);
         List<Occurrence> open = new ArrayList<>(violations);
-        attribution.ofLibrary().forEach((violation, evidence) -> {
+        blame.ofLibrary().forEach((violation, evidence) -> {
             if (open.remove(violation)) {
                 clear(episode, List.of(violation), evidence);
             }
         });
         for (Occurrence violation : open) {
-            if (attribution.ofApplication().contains(violation)) {
+            if (blame.ofApplication().contains(violation)) {
                 Hit hit = Hit.of(episode, violation);
                 Symptom symptom = catalog.symptomOf(hit);
                 suspects.put(symptom, new Suspect(symptom, hit, new ReferenceEvidence.NoReference()));

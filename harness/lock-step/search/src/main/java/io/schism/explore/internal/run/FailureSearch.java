@@ -5,7 +5,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.explore.internal.compare.Attribution;
+import io.schism.explore.internal.compare.Blame;
 import io.schism.explore.internal.compare.BuildComparison;
 import io.schism.explore.internal.compare.Catalog;
 import io.schism.explore.internal.compare.Diagnoser;
@@ -364,8 +364,7 @@ final class FailureSearch {
     private void excuseOldViolations(Reference reference, Catalog catalog) throws IOException {
         Episode episode = found.orElseThrow().example().episode();
         alsoOnReference = reference.isControl()
-                ? List.copyOf(
-                        Attribution.of(episode, reference, catalog).ofLibrary().keySet())
+                ? List.copyOf(Blame.of(episode, reference, catalog).ofLibrary().keySet())
                 : reference.violationsIn(episode);
         report(found.get());
     }

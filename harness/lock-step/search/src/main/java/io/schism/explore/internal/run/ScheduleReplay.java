@@ -12,7 +12,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.explore.internal.compare.Attribution;
+import io.schism.explore.internal.compare.Blame;
 import io.schism.explore.internal.compare.Catalog;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -153,7 +153,7 @@ public final class ScheduleReplay {
         try (Reference control = Reference.controlOf(pool)) {
             control.open(episode.shape().voters());
             control.compareWith(pool);
-            return Attribution.of(episode, control, new Catalog(target.system(), pool, control, true))
+            return Blame.of(episode, control, new Catalog(target.system(), pool, control, true))
                     .ofLibrary()
                     .keySet();
         }

@@ -18,7 +18,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
-import io.schism.nemesis.spi.lifecycle.Problem;
+import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.cluster.Diagram;
 import io.schism.results.spi.report.CommandLine;
@@ -123,7 +123,7 @@ final class RunView {
     private void onFault(FaultEvent event) {
         if (event.what() instanceof FaultEvent.Skipped skipped) {
             notice = new Notice(notices.incrementAndGet(), "skipped " + event.name() + ": " + skipped.reason());
-        } else if (event.what() instanceof Problem problem) {
+        } else if (event.what() instanceof NemesisProblem problem) {
             notice = new Notice(notices.incrementAndGet(), problem.message());
         }
     }

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.shard;
 
-
 import io.schism.nightly.internal.format.CallerFiles;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.report.PathAliases;

@@ -7,7 +7,7 @@ package io.schism.nemesis.spi.lifecycle;
  * @param kind the type of error
  * @param message the error message
  */
-public record Problem(int fault, Kind kind, String message) implements FaultEvent.Details {
+public record NemesisProblem(int fault, Kind kind, String message) implements FaultEvent.Details {
     @Override
     public String event() {
         return "problem";

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Explains one linkage error. The JVM names the classes only in its message, so this parses HotSpot's wording. Any
  * other message is shown as it is, with the caller's jar.
  */
-final class Explanation {
+final class LinkageExplanation {
     private static final int MAX_MESSAGE_LENGTH = 300;
     private static final int CLASS_FILE_VERSION_OFFSET = 44;
     private static final String UNKNOWN_CALLER = "a class";
@@ -37,7 +37,7 @@ final class Explanation {
     private final ClassOrigins origins;
     private final Optional<String> caller;
 
-    private Explanation(Thrown error, ClassOrigins origins, Optional<String> loading) {
+    private LinkageExplanation(Thrown error, ClassOrigins origins, Optional<String> loading) {
         this.error = error;
         this.origins = origins;
         this.caller = loading.or(() -> firstOutsideJdk(error).map(Frame::className));
@@ -51,11 +51,11 @@ final class Explanation {
      */
     static Optional<String> of(List<Thrown> chain, ClassOrigins origins, Optional<String> loading) {
         List<Thrown> causes =
-                chain.stream().flatMap(Explanation::withEarlierFailure).toList();
+                chain.stream().flatMap(LinkageExplanation::withEarlierFailure).toList();
         for (int i = causes.size() - 1; i >= 0; i--) {
             Thrown error = causes.get(i);
             if (error.linkage()) {
-                Explanation explanation = new Explanation(error, origins, loading);
+                LinkageExplanation explanation = new LinkageExplanation(error, origins, loading);
                 return Optional.of(explanation.describe(causes.subList(i + 1, causes.size())));
             }
         }

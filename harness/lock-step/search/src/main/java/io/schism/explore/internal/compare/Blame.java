@@ -21,9 +21,9 @@ import java.util.Optional;
  *
  * @param ofLibrary the library's violations, each with the evidence for that
  */
-public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, ReferenceEvidence> ofLibrary) {
+public record Blame(List<Occurrence> ofApplication, Map<Occurrence, ReferenceEvidence> ofLibrary) {
     /** Attributes the violations of an episode, using an open control. */
-    public static Attribution of(Episode episode, Reference control, Catalog catalog) throws IOException {
+    public static Blame of(Episode episode, Reference control, Catalog catalog) throws IOException {
         Reference.ReferenceReplay replay = control.replay(episode);
         boolean sameReactions = replay.episode().lines().equals(episode.lines())
                 && episode.parks().isEmpty();
@@ -42,7 +42,7 @@ public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, Refere
                 ofLibrary.put(violation, new ReferenceEvidence.KnownInReference());
             }
         }
-        return new Attribution(ofApplication, ofLibrary);
+        return new Blame(ofApplication, ofLibrary);
     }
 
     /** The control lacks the application's locks, so it cannot repeat the steps to a deadlock. */
