@@ -322,6 +322,28 @@ class JudgeTest {
                 .containsExactly(Verdict.INVALID, "change");
     }
 
+    @Test
+    void trustsACheckerThatIsValidWithoutOneOfItsParts() {
+        assertThat(verdicts(Judge.run(observed(FINE.withParts(List.of(TIMEOUT))), TARGET)))
+                .isEqualTo("valid valid valid valid");
+    }
+
+    @Test
+    void namesARejectedFindingBeforeAProblemBeforeTheDefault() {
+        List<Finding> old = List.of(found(LEASE, OLD));
+
+        assertThat(Judge.of(List.of(found(LOST, NEW)), STOPPED, "fine").reason())
+                .isEqualTo(LOST.message());
+        assertThat(Judge.of(old, STOPPED, "fine").reason()).isEqualTo("by Ctrl-C");
+        assertThat(Judge.of(old, List.of(), "fine").reason()).isEqualTo("fine");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false, VALID", "false, true, UNKNOWN", "true, false, INVALID", "true, true, INVALID"})
+    void ranksAFailureAboveDoubt(boolean failed, boolean inDoubt, Verdict verdict) {
+        assertThat(Judge.verdict(failed, inDoubt)).isEqualTo(verdict);
+    }
+
     private static Observed observed(CheckResult... checkers) {
         return Observed.of(CheckResult.compose("run", List.of(checkers)));
     }
