@@ -98,10 +98,10 @@ public final class Recognition {
     public record Recognized(CheckResult checks, Attribution attribution) {}
 
     /**
-     * A repeated check describes a violation anew. Returns the failure with the listed evidence of the same moment
-     * instead. It keeps its own only if the checker's result can list that too.
+     * A repeated check describes a violation anew. Returns the failure with the listed evidence that has its message,
+     * or else its time. It keeps its own only if the checker's result can list that too.
      */
-    private static Failure anchored(Failure failure, CheckResult result) {
+    static Failure anchored(Failure failure, CheckResult result) {
         if (failure.candidatesIn(result).anyMatch(listed -> listed.equals(failure.evidence()))) {
             return failure;
         }
@@ -109,9 +109,11 @@ public final class Recognition {
                 .anyMatch(part ->
                         part.checker().equals(failure.checker()) && part.parts().isEmpty());
         return failure.withEvidence(failure.candidatesIn(result)
-                .filter(listed -> listed.time().equals(failure.time())
-                        && (listed.time().isPresent() || failure.evidence() == null))
-                .findFirst()
+                .filter(listed -> listed.message().equals(failure.message())
+                        || (listed.time().equals(failure.time())
+                                && (listed.time().isPresent() || failure.evidence() == null)))
+                .min(Comparator.comparing((Evidence listed) -> !listed.message().equals(failure.message()))
+                        .thenComparing(listed -> !listed.time().equals(failure.time())))
                 .orElse(listable ? failure.evidence() : null));
     }
 
