@@ -118,7 +118,7 @@ final class ReplayCommand extends Subcommand {
                 output.lines().forEach(out()::println);
             }
             out().flush();
-            return ExitCode.of(output.result().verdict()).number();
+            return ExitCode.of(output.verdict()).number();
         }
     }
 

@@ -3,7 +3,6 @@ package io.schism.cli;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.verdict.Judge;
 import io.schism.base.InputException;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer;
@@ -13,11 +12,7 @@ import io.schism.core.spi.run.Tally;
 import io.schism.core.spi.run.TrialRunner;
 import io.schism.core.spi.run.TrialSeries;
 import io.schism.results.spi.report.SideBySideCard;
-import io.schism.results.spi.result.Finding;
-import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
-import io.schism.results.spi.result.TestTarget;
-import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -45,11 +40,20 @@ final class ReplaySeries {
     private final Optional<TrialSeries<Trial>> old;
     private final int times;
     private final boolean untilFailure;
-    private final List<Finding> findings = new ArrayList<>();
-    private final List<Problem> problems = new ArrayList<>();
 
-    /** The result of all replays, with the lines for the console and the members of a JSON object. */
-    record Output(Result result, List<String> lines, Map<String, Object> json) {}
+    /** Why the series fails, and why it is in doubt. The first reason of each kind is shown. */
+    private final List<String> failures = new ArrayList<>();
+
+    private final List<String> doubts = new ArrayList<>();
+
+    /** The verdict of all replays, with the lines for the console and the members of a JSON object. */
+    record Output(Verdict verdict, List<String> lines, Map<String, Object> json) {}
+
+    private record Conclusion(Verdict verdict, String reason) {
+        String headline() {
+            return verdict.name() + "  " + reason;
+        }
+    }
 
     /**
      * Prepares the replays.
@@ -118,8 +122,9 @@ final class ReplaySeries {
      */
     Output run() {
         if (against.isPresent() && recording.showsDifference()) {
-            Result outcome = compareResponses().orElseThrow();
-            return new Output(outcome, lines(Optional.empty(), outcome), json(Optional.empty(), outcome));
+            Result compared = compareResponses().orElseThrow();
+            Conclusion outcome = new Conclusion(compared.verdict(), compared.reason());
+            return new Output(outcome.verdict, lines(Optional.empty(), outcome), json(Optional.empty(), outcome));
         }
         TrialSeries.alternate(
                 Stream.concat(old.stream(), Stream.of(tested)).toList(),
@@ -134,17 +139,15 @@ final class ReplaySeries {
                         .thenComparing(trial -> trial.finding() == Replayer.Finding.FAILED));
         shown.filter(trial -> trial.verdict() == Verdict.INVALID)
                 .map(Trial::reason)
-                .ifPresent(this::addFinding);
-        shortfall(tested).map(Problem::shortfall).ifPresent(problems::add);
-        if (findings.isEmpty() && problems.isEmpty()) {
+                .ifPresent(failures::add);
+        shortfall(tested).ifPresent(doubts::add);
+        if (failures.isEmpty() && doubts.isEmpty()) {
             old.ifPresentOrElse(
                     this::compare,
                     () -> shown.filter(trial -> trial.verdict() == Verdict.UNKNOWN)
-                            .ifPresent(trial -> problems.add(Problem.shortfall(trial.reason()))));
+                            .ifPresent(trial -> doubts.add(trial.reason())));
         }
-        Result outcome = Judge.of(
-                findings,
-                problems,
+        Conclusion outcome = conclude(
                 old.isPresent()
                         ? "only the old build fails"
                         : shown.map(Trial::reason).orElse(""));
@@ -154,43 +157,37 @@ final class ReplaySeries {
         List<String> lines = lines(shown, outcome);
         control.ifPresent(trial -> lines.add("control " + trial.describe()));
         if (control.filter(trial -> trial.verdict() == Verdict.INVALID).isPresent()) {
-            addFinding("the control run has a violation too, so this replay does not show the bug's cause");
-            outcome = Judge.of(findings, problems, "");
-            lines.addAll(List.of("", headline(outcome)));
+            failures.addFirst("the control run has a violation too, so this replay does not show the bug's cause");
+            outcome = conclude("");
+            lines.addAll(List.of("", outcome.headline()));
         }
         Map<String, Object> json = json(shown, outcome);
         control.ifPresent(trial -> json.put("control", trial.verdict()));
-        return new Output(outcome, lines, json);
+        return new Output(outcome.verdict, lines, json);
     }
 
-    /** Adds a finding that leads the earlier ones. A trial reports only the sentence of its own. */
-    private void addFinding(String message) {
-        String system = recording.system();
-        TestTarget target = new TestTarget(system, system, system, recording.lockStep());
-        Failure failure = new Failure("replay", Anomaly.UNSPECIFIED, "", 1, message);
-        findings.addFirst(Finding.of("", target, Status.NEW, "", List.of(failure), false));
+    private Conclusion conclude(String ifValid) {
+        return new Conclusion(
+                Judge.verdict(!failures.isEmpty(), !doubts.isEmpty()),
+                Stream.concat(failures.stream(), doubts.stream()).findFirst().orElse(ifValid));
     }
 
     /** Records why a new build that had no violation, or only accepted ones, is not proven to fix the old one. */
     private void compare(TrialSeries<Trial> before) {
         if (tested.tally().failed() > 0) {
-            addFinding("the new build still has the failure, although the baseline accepts it");
+            failures.add("the new build still has the failure, although the baseline accepts it");
         } else if (!isComplete(before.tally())) {
-            problems.add(
-                    Problem.shortfall("on the old build, " + shortfall(before).orElseThrow()));
+            doubts.add("on the old build, " + shortfall(before).orElseThrow());
         } else if (before.tally().failed() == 0) {
-            compareResponses().map(Result::findings).ifPresent(findings::addAll);
-            problems.add(
-                    Problem.shortfall(
-                            "the old build did not fail either, so no fix is proven; to prove one, pass a build that has the bug to --against"));
+            compareResponses()
+                    .filter(compared -> compared.verdict() == Verdict.INVALID)
+                    .map(Result::reason)
+                    .ifPresent(failures::add);
+            doubts.add(
+                    "the old build did not fail either, so no fix is proven; to prove one, pass a build that has the bug to --against");
         } else if (statusIfReverted(before) != Status.NEW) {
-            problems.add(Problem.shortfall(
-                    "the old build failed so rarely that the new one may have passed by chance; increase --repeat"));
+            doubts.add("the old build failed so rarely that the new one may have passed by chance; increase --repeat");
         }
-    }
-
-    private static String headline(Result result) {
-        return result.verdict().name() + "  " + result.reason();
     }
 
     private Optional<Result> compareResponses() {
@@ -218,7 +215,7 @@ final class ReplaySeries {
                 && statusIfReverted(before) == Status.UNDECIDED;
     }
 
-    private List<String> lines(Optional<Trial> shown, Result outcome) {
+    private List<String> lines(Optional<Trial> shown, Conclusion outcome) {
         List<String> lines = new ArrayList<>();
         if (old.isEmpty() || outcome.verdict() == Verdict.INVALID) {
             shown.ifPresent(trial -> lines.addAll(trial.summary()));
@@ -226,7 +223,7 @@ final class ReplaySeries {
         against.filter(program -> !trials.stopped()).ifPresent(program -> lines.addAll(sideBySide(program)));
         if (old.isPresent() || times > 1 || shown.isEmpty()) {
             lines.add("");
-            lines.add(headline(outcome));
+            lines.add(outcome.headline());
             if (against.isEmpty() || !recording.showsDifference()) {
                 lines.add(old.map(before -> "old " + rate(before) + ", new " + rate(tested))
                         .orElse(rate(tested) + " failed"));
@@ -251,7 +248,7 @@ final class ReplaySeries {
         return lines;
     }
 
-    private Map<String, Object> json(Optional<Trial> shown, Result outcome) {
+    private Map<String, Object> json(Optional<Trial> shown, Conclusion outcome) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("verdict", outcome.verdict());
         json.put("reason", outcome.reason());

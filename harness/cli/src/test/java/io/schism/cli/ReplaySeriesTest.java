@@ -38,7 +38,7 @@ class ReplaySeriesTest {
     void provesAFixOnlyWithEnoughConclusiveRuns(String old, String fixed, int times, Verdict verdict, String line) {
         ReplaySeries.Output output = replay(fixed, Optional.of(old), times);
 
-        assertThat(output.result().verdict()).isEqualTo(verdict);
+        assertThat(output.verdict()).isEqualTo(verdict);
         assertThat(output.lines()).endsWith(line);
         assertThat(played).hasSize(old.length() + fixed.length()).startsWith(old, fixed, old, fixed);
     }
@@ -64,7 +64,7 @@ class ReplaySeriesTest {
                         new Scripted(), Optional.of(trials), Optional.empty(), Optional.empty(), line -> {})
                 .run();
 
-        assertThat(output.result().verdict()).isEqualTo(verdict);
+        assertThat(output.verdict()).isEqualTo(verdict);
         assertThat(output.lines()).endsWith(lastLine);
         assertThat(played).hasSize(trials.length());
     }
@@ -73,7 +73,7 @@ class ReplaySeriesTest {
     void doesNotProveTheFixOfAFailureThatStaysRare() {
         ReplaySeries.Output output = replay("P".repeat(30), Optional.of("FFF" + "P".repeat(27)), 5);
 
-        assertThat(output.result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(output.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(output.lines()).endsWith("old 3 of 30, new 0 of 30");
     }
 
@@ -83,7 +83,7 @@ class ReplaySeriesTest {
 
         ReplaySeries.Output output = replay("F", Optional.empty(), 1);
 
-        assertThat(output.result().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(output.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(output.json()).containsEntry("failed", 1).containsEntry("control", Verdict.INVALID);
     }
 

@@ -1,5 +1,6 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
@@ -82,11 +83,12 @@ public record StageGrade(LabStage stage, List<CaseOutcome> outcomes, boolean und
 
     /** Returns the grade. */
     public Result result() {
-        if (outcomes.isEmpty()) {
-            return undecided ? Result.UNKNOWN : Result.NOT_RUN;
-        }
-        return cause().map(cause -> cause.verdict() == Verdict.INVALID ? Result.FAIL : Result.UNKNOWN)
-                .orElse(notRun().isEmpty() ? Result.PASS : Result.PARTIAL);
+        boolean failed = withVerdict(Verdict.INVALID).findAny().isPresent();
+        return switch (Judge.verdict(failed, outcomes.isEmpty() ? undecided : cause().isPresent())) {
+            case INVALID -> Result.FAIL;
+            case UNKNOWN -> Result.UNKNOWN;
+            case VALID -> outcomes.isEmpty() ? Result.NOT_RUN : notRun().isEmpty() ? Result.PASS : Result.PARTIAL;
+        };
     }
 
     /** Returns the failure that is likeliest to have caused the others, or else the first unknown case. */
