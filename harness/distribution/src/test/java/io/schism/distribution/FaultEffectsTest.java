@@ -47,6 +47,10 @@ class FaultEffectsTest {
         "restore, snapshot, 'a wiped, corrupted or restored disk',",
         "idle, restart, idle clients,",
         "disk, renamed-since, an I/O error, DISK_FAULTS",
+        "operator, unsafe-changes, a restart, PROCESS_FAULTS",
+        "recover, force-new-cluster, a restart, PROCESS_FAULTS",
+        "recover, snapshot, a custom fault,",
+        "service, kill, a custom fault,",
         "stutter, one, a custom fault,"
     })
     void principalEffectDecidesTheNeedAndTheKind(String family, String variant, String need, @Nullable CheckKind kind) {

@@ -54,6 +54,12 @@ public final class StoredEffects {
                 variant.equals("restart")
                         ? List.of(Effect.IDLES_CLIENTS, Effect.RESTARTS)
                         : List.of(Effect.IDLES_CLIENTS);
+            case "operator", "recover" ->
+                switch (variant) {
+                    case "invalid-requests", "force-new-cluster" -> List.of(Effect.RESTARTS);
+                    case "unsafe-changes" -> List.of(Effect.KILLS);
+                    default -> List.of();
+                };
             default -> List.of();
         };
     }

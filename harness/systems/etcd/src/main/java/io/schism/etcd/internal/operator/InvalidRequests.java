@@ -4,6 +4,7 @@ import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.event.EventStream;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.history.Effect;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.spi.client.Bytes;
 import io.schism.etcd.spi.client.EtcdMembers;
@@ -103,6 +104,7 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
         return EtcdFaults.variant(
                         "Sends invalid membership, lease and authentication changes, and restarts the targets.",
                         operator -> Optional.empty())
+                .causes(Effect.RESTARTS)
                 .verifiedBy("the number of requests that a member rejected")
                 .minNodes(2)
                 .targets(Target.values())

@@ -6,6 +6,7 @@ import io.schism.api.spi.admin.OperatorClient;
 import io.schism.api.spi.admin.SnapshotFile;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.history.Effect;
 import io.schism.etcd.internal.admin.EtcdReplica;
 import io.schism.etcd.internal.admin.EtcdSnapshots;
 import io.schism.etcd.spi.client.Bytes;
@@ -89,6 +90,7 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
     static List<FaultVariant> variants() {
         return Stream.of(Source.values())
                 .map(source -> EtcdFaults.variant(source.summary, operator -> unsupportedReason(source, operator))
+                        .causes(source == Source.FORCE_NEW_CLUSTER ? new Effect[] {Effect.RESTARTS} : new Effect[0])
                         .verifiedBy("the revisions of the recovered member")
                         .instantaneous()
                         .minNodes(3)

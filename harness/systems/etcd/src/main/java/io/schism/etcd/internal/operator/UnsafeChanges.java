@@ -2,6 +2,7 @@ package io.schism.etcd.internal.operator;
 
 import io.schism.api.spi.admin.MemberData;
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.Effect;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.ActiveFault;
@@ -65,6 +66,7 @@ final class UnsafeChanges implements Fault {
         return EtcdFaults.variant(
                         "Kills a minority, and asks to remove a voter and to add one.",
                         UnsafeChanges::unsupportedReason)
+                .causes(Effect.KILLS)
                 .verifiedBy("the response to each request")
                 .minNodes(3)
                 .named(
