@@ -10,6 +10,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.Models;
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
@@ -244,7 +245,10 @@ abstract class RecognitionFixture {
         call(key, process, 21, "read", null, 3L);
     }
 
-    /** Adds a fault that hits n3, or for a power failure all nodes, from second 17 to 22. */
+    /**
+     * Adds a fault that hits n3, or for a power failure all nodes, from second 17 to 22. {@code stutter} is a plug-in's copy
+     * of {@code pause}.
+     */
     void fault(String family, String variant) {
         fault(family, variant, "n3", 17, 22);
     }
@@ -255,11 +259,11 @@ abstract class RecognitionFixture {
                 1,
                 family,
                 variant,
-                StoredEffects.byName(family, variant),
+                family.equals("stutter") ? List.of(Effect.SUSPENDS) : StoredEffects.byName(family, variant),
                 family,
                 new FaultPeriod.Reach(
                         targets,
-                        family.equals("pause") || family.equals("kill") ? targets : List.of(),
+                        family.matches("pause|stutter|kill") ? targets : List.of(),
                         family.equals("partition") ? List.of(List.of(node, "n1"), List.of("n1", node)) : List.of()),
                 new FaultPeriod.Timing(null, nanos(from), nanos(to), null, 0),
                 new FaultPeriod.MeasuredEffect(true, "", Map.of("n1", 9L, "n2", 9L, "n3", 9L)),

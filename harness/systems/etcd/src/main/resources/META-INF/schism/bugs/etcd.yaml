@@ -21,7 +21,7 @@
   match:
     - anomaly: lease-expired-early
       cause: leases-after-partition
-      after: {fault: [partition, packet, message], within: 1m}
+      after: {effect: [cuts-links, impairs-packets, intercepts-messages], within: 1m}
   workaround: use longer TTLs or a shorter election timeout
   standalone: docs/found/etcd/leases.py
   reproducer:
@@ -43,7 +43,7 @@
   match:
     - anomaly: lease-expired-early
       cause: leases-after-pause
-      after: {fault: [pause, freeze, cpu-throttle, memory], within: 27s}
+      after: {effect: [suspends, starves], within: 27s}
     # Any other stall is what etcd-renewed-leases looks like, so that leader must be seen to have its fix.
     - anomaly: lease-expired-early
       cause: [leases-after-pause, leases-after-disk-stall]
@@ -70,7 +70,7 @@
   match:
     - anomaly: lease-expired-early
       cause: leases-after-disk-stall
-      after: {fault: disk, within: 27s}
+      after: {effect: [fails-io, stalls-disk], within: 27s}
     - anomaly: lease-expired-early
       cause: leases-after-pause
       after: {fault: any, within: 27s}
@@ -133,7 +133,11 @@
       evidence: {retried: true}
     - anomaly: "*"
       cause: stale-leader
-      after: {fault: [packet, message, pause, cpu-throttle, disk], within: 10s, node: any}
+      after:
+        effect: [impairs-packets, intercepts-messages, suspends, fails-io, stalls-disk]
+        fault: cpu-throttle
+        within: 10s
+        node: any
   workaround: upgrade etcd
   reproducer:
     nodes: 3
@@ -325,7 +329,7 @@
   match:
     - anomaly: [replicas-diverged, views-diverged]
       after:
-        fault: power
+        effect: loses-unsynced
         measured: {undone: "*.snap.db to member/snap/db"}
         node: differing
         span: until-snapshot
@@ -333,14 +337,14 @@
     - anomaly: "*-diverged"
       evidence: {states: absent} # two watches or responses differ
       after:
-        fault: power
+        effect: loses-unsynced
         measured: {undone: "*.snap.db to member/snap/db"}
         node: involved
         span: until-snapshot
         within: 10s
     - anomaly: corruption-alarm
       after:
-        fault: power
+        effect: loses-unsynced
         measured: {undone: "*.snap.db to member/snap/db"}
         node: involved
         span: until-snapshot
@@ -348,7 +352,7 @@
     - anomaly: "*"
       request: {f: "*"} # a response to a client, but no crash and no rule of Raft
       after:
-        fault: power
+        effect: loses-unsynced
         measured: {undone: "*.snap.db to member/snap/db"}
         node: same
         span: until-snapshot
@@ -566,7 +570,7 @@
   match:
     - anomaly: [term-synced, vote-synced, ack-synced, leader-synced]
     - anomaly: [crash*, failed-restart*]
-      after: {fault: power, within: 30s}
+      after: {effect: loses-unsynced, within: 30s}
     - anomaly: "*"
       cause: power-loss
   workaround: leave out --set unsafe-no-fsync=on

@@ -98,7 +98,7 @@
     - anomaly: election-restriction
       evidence: {powerLost: true, votedFirst: true}
     - anomaly: [term-decreased, vote-changed, two-leaders]
-      after: {fault: power, within: 20s, node: involved, span: between-responses}
+      after: {effect: loses-unsynced, within: 20s, node: involved, span: between-responses}
   reproducer: ratis-forgotten-vote.schedule
 
 - id: ratis-double-vote
@@ -442,7 +442,7 @@
   match:
     - anomaly: [ack-synced, leader-synced]
     - anomaly: [crash*, failed-restart*]
-      after: {fault: power, within: 30s}
+      after: {effect: loses-unsynced, within: 30s}
     - anomaly: "*"
       cause: power-loss
   workaround: leave out --set flush=unsafe

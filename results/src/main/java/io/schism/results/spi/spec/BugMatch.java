@@ -1,6 +1,9 @@
 package io.schism.results.spi.spec;
 
 import io.schism.base.spi.input.InputValue;
+import io.schism.checkers.history.Effect;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.nemesis.plan.FaultLabel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -38,21 +41,43 @@ public record BugMatch(
      * A verified fault that is active at a violation, or has ended shortly before.
      *
      * @param faults the families or variants, such as {@code power} or {@code kill@all}, or {@value #ANY_DISTURBANCE}
+     * @param effects any fault that has one of these counts too
      * @param within the longest time from the end of the span to the violation
      * @param measured the measurements that verified the fault
      */
-    public record After(List<String> faults, Duration within, NodeScope node, Span span, ValuePattern measured) {
+    public record After(
+            List<String> faults,
+            List<Effect> effects,
+            Duration within,
+            NodeScope node,
+            Span span,
+            ValuePattern measured) {
         /** Stands for any fault, any election, and any stall of the harness. */
         public static final String ANY_DISTURBANCE = "any";
 
         public After {
             faults = List.copyOf(faults);
+            effects = List.copyOf(effects);
+        }
+
+        /** Returns whether the condition names a fault, or one of its effects. */
+        public boolean names(FaultPeriod fault) {
+            return faults.contains(fault.family())
+                    || faults.contains(FaultLabel.of(fault.family(), fault.variant()))
+                    || fault.effects().stream().anyMatch(effects::contains);
         }
 
         private static After read(InputValue input) {
-            input.requireKeysAmong(List.of("fault", "within", "node", "span", "measured"));
+            input.requireKeysAmong(List.of("fault", "effect", "within", "node", "span", "measured"));
+            List<Effect> effects = input.find("effect").stream()
+                    .flatMap(names -> names.oneOrMore().stream())
+                    .map(name -> constant(name, Effect.values()))
+                    .toList();
             return new After(
-                    ValueTypes.NAMES.read(input.get("fault")),
+                    effects.isEmpty() || input.find("fault").isPresent()
+                            ? ValueTypes.NAMES.read(input.get("fault"))
+                            : List.of(),
+                    effects,
                     ValueTypes.DURATION.read(input.get("within")),
                     input.find("node")
                             .map(node -> constant(node, NodeScope.values()))

@@ -4,7 +4,6 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.spi.replica.ReplicaStates.Reported;
-import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.RunRecord;
@@ -39,10 +38,7 @@ final class FaultWindows {
         this.run = run;
         boolean any = after.faults().contains(After.ANY_DISTURBANCE);
         for (FaultPeriod fault : run.faults()) {
-            boolean named = any
-                    || after.faults().contains(fault.family())
-                    || after.faults().contains(FaultLabel.of(fault.family(), fault.variant()));
-            if (named && fault.verified()) {
+            if ((any || after.names(fault)) && fault.verified()) {
                 add(fault, node -> inScope(fault, node) && after.measured().matches(measures(fault, node)));
             }
         }

@@ -140,7 +140,7 @@ final class RunDiagnoses {
                 .filter(fault -> bug.stream()
                         .flatMap(known -> known.matches().stream())
                         .flatMap(match -> match.after().stream())
-                        .anyMatch(after -> after.faults().contains(fault.family())))
+                        .anyMatch(after -> after.names(fault)))
                 .toList();
         List<FaultPeriod> suspects = named.isEmpty() ? earlier : named;
         if (time.isEmpty()) {
