@@ -67,13 +67,9 @@ public final class InteractivePlayer {
             throws IOException {
         ScheduleFile schedule = ScheduleFile.parsePrefix(text);
         LockStep system = LockStep.require(plugins.system(schedule.system()));
-        ScheduleReplay.requirePlainSettings(schedule, settings);
-        Map<String, String> all = new HashMap<>(schedule.shape().settings());
-        all.putAll(settings);
-        ClusterShape recorded = schedule.shape();
-        ClusterShape shape = recorded.withSettings(all);
+        ClusterShape shape = ScheduleReplay.shapeOf(schedule, settings);
         try (EpisodePool pool = new EpisodePool(system, binary, 1)) {
-            LockStep.Servers servers = pool.servers(all);
+            LockStep.Servers servers = pool.servers(shape.settings());
             StoreLimits.require(servers, shape.kind(), schedule.steps());
             pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
             Observer observer = new Observer(schedule.system(), servers);

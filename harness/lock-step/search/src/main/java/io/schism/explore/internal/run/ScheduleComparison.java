@@ -41,12 +41,9 @@ public final class ScheduleComparison {
      * @throws io.schism.checkers.UsageException if the schedule has a setting of free text that is not among them
      */
     public ScheduleComparison(LockStep system, ScheduleFile schedule, Map<String, String> settings) {
-        ScheduleReplay.requirePlainSettings(schedule, settings);
         this.system = system;
         this.schedule = schedule;
-        Map<String, String> all = new LinkedHashMap<>(schedule.shape().settings());
-        all.putAll(settings);
-        shape = schedule.shape().withSettings(all);
+        shape = ScheduleReplay.shapeOf(schedule, settings);
     }
 
     /**

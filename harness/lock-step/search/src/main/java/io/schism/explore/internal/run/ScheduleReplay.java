@@ -40,6 +40,7 @@ import io.schism.statemachine.Route;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,7 @@ public final class ScheduleReplay {
 
     private final LockStepTarget target;
     private final ScheduleFile schedule;
+    private final ClusterShape shape;
 
     /**
      * The first step at which an episode differs from the recording.
@@ -94,17 +96,20 @@ public final class ScheduleReplay {
     public ScheduleReplay(LockStepTarget target, ScheduleFile schedule) {
         this.target = target;
         this.schedule = schedule;
-        requirePlainSettings(schedule, target.settings());
+        shape = shapeOf(schedule, target.settings());
     }
 
-    /** Rejects a schedule with a setting of free text that is not among the user's. */
-    static void requirePlainSettings(ScheduleFile schedule, Map<String, String> trusted) {
+    /** Returns a schedule's cluster with the user's settings. Rejects a setting of free text that is not among those. */
+    static ClusterShape shapeOf(ScheduleFile schedule, Map<String, String> trusted) {
         schedule.shape().settings().forEach((name, value) -> {
             if (!PLAIN_VALUE.matcher(value).matches() && !Secrets.isSealed(name, value) && !trusted.containsKey(name)) {
                 throw new UsageException("the schedule sets " + name + " to a value that could name a file;"
                         + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
             }
         });
+        Map<String, String> all = new LinkedHashMap<>(schedule.shape().settings());
+        all.putAll(trusted);
+        return schedule.shape().withSettings(all);
     }
 
     /**
@@ -113,9 +118,7 @@ public final class ScheduleReplay {
      * @throws UsageException if the system rejects the settings; nothing has been created then
      */
     public Outcome execute() throws IOException {
-        ClusterShape recorded = schedule.shape();
-        Map<String, String> settings = target.over(recorded.settings());
-        ClusterShape shape = recorded.withSettings(settings);
+        Map<String, String> settings = shape.settings();
         try (EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), 1)) {
             var servers = pool.servers(settings);
             StoreLimits.require(servers, shape.kind(), schedule.steps());
@@ -126,7 +129,7 @@ public final class ScheduleReplay {
                 List<Occurrence> old = new ArrayList<>(schedule.old());
                 try {
                     pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
-                    played = Optional.of(play(pool, shape));
+                    played = Optional.of(play(pool));
                     run.declare(scopeOf(pool, servers));
                     old.addAll(ofLibrary(pool, played.get().episode()));
                 } catch (IOException e) {
@@ -159,7 +162,7 @@ public final class ScheduleReplay {
         }
     }
 
-    private Played play(EpisodePool pool, ClusterShape shape) throws IOException {
+    private Played play(EpisodePool pool) throws IOException {
         List<Divergence> divergences = new ArrayList<>();
         List<Divergence> skipped = new ArrayList<>();
         Stepper.Script player = cluster -> {
