@@ -11,10 +11,12 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.TargetResolver;
+import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,8 +43,8 @@ class ComposeAdapterTest {
                 directory.resolve("nightly.yaml"), "targets: [{system: product, compose: compose.yaml}]");
         Plugins plugins = Plugins.load(getClass().getClassLoader(), List.of(new Product()));
 
-        List<CampaignTarget> targets =
-                TargetResolver.preview(MatrixOptions.of(Optional.of(matrix)).read(plugins), line -> {});
+        List<CampaignTarget> targets = TargetResolver.preview(
+                new MatrixOptions(Optional.of(matrix), TestSpec.EMPTY, List.of(), Map.of()).read(plugins), line -> {});
 
         assertThat(targets.get(0).faults())
                 .contains("kill@one", "service:kill")

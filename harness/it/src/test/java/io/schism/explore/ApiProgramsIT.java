@@ -14,9 +14,11 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +93,7 @@ class ApiProgramsIT {
     void aProgramPassesAndAllItsStepsApplyAgain() throws IOException {
         try (EpisodePool pool = open(Map.of());
                 EpisodePool reference = open(Map.of())) {
-            RandomSearch search = new RandomSearch(pool, 1);
+            RandomSearch search = new RandomSearch(pool, 1, EnumSet.allOf(ExtraSteps.class));
             search.mixIn(new ProgramGuide(pool, reference, OptionalInt.of(1), 0, totals));
             List<Episode> programs = new CopyOnWriteArrayList<>();
             RandomSearch.Examiner recorder = (episode, origin) -> {

@@ -9,7 +9,9 @@ import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ExtraSteps;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -26,7 +28,7 @@ final class SingleScenario {
     static Episode play(EpisodePool pool, String id) throws IOException {
         pool.open(Optional.of(pool.servers(pool.settingSpace().usual())));
         Proposal proposal = firstPlayOf(pool, id);
-        RandomSearch search = new RandomSearch(pool, 1);
+        RandomSearch search = new RandomSearch(pool, 1, EnumSet.allOf(ExtraSteps.class));
         search.guideBy(new SearchGuide() {
             @Override
             public void observe(Episode episode, Optional<Proposal> origin) {}

@@ -16,6 +16,7 @@ import io.schism.nightly.internal.process.MachineCapacity;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.Purpose;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -59,7 +61,8 @@ class KilledEtcdCampaignIT {
                         java(Main.class),
                         CampaignDirectory.named(runs, "killed"),
                         Duration.ofMinutes(15),
-                        MatrixOptions.of(Optional.of(runs.resolve("nightly.yaml"))),
+                        new MatrixOptions(
+                                Optional.of(runs.resolve("nightly.yaml")), TestSpec.EMPTY, List.of(), Map.of()),
                         new PlanOptions(Optional.of(1L), Optional.empty(), JOBS, 1, 1, idle),
                         Baseline.EMPTY,
                         Long.MAX_VALUE,

@@ -139,7 +139,7 @@ class EtcdSystemIT extends SystemContract {
     @Test
     void releasedJetcdSharesDataWithPinnedClient() {
         NeedsEtcd.oldJetcd();
-        SessionFactory jetcdSessions = new ReleasedJetcd(EtcdSettings.Client.RETRYING)
+        SessionFactory jetcdSessions = new ReleasedJetcd(EtcdSettings.Client.RETRYING, Optional.empty())
                 .stores(
                         environment.nodes().stream()
                                 .map(environment::clientAddress)

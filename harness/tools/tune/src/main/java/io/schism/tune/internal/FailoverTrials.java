@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -39,17 +38,9 @@ public record FailoverTrials(
      * Measures failovers of a new cluster, and stores them and its run in a new directory.
      *
      * @param budget the time after which no failover starts, except the first
-     * @param progress receives the number of failovers so far
+     * @param needsMore is asked after each failover
      * @throws EnvironmentException if the cluster does not start
      */
-    public Measurement measure(Path directory, int maxFailovers, Duration budget, IntConsumer progress) {
-        return measureWhile(directory, budget, soFar -> {
-            progress.accept(soFar.lost().size());
-            return soFar.lost().size() < maxFailovers;
-        });
-    }
-
-    /** Like {@link #measure}, but asks after each failover whether more are needed. */
     Measurement measureWhile(Path directory, Duration budget, Predicate<Measurement> needsMore) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Event> events = new ArrayList<>();

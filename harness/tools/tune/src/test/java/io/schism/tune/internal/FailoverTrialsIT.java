@@ -29,7 +29,10 @@ class FailoverTrialsIT {
 
         // When
         Measurement measured = new FailoverTrials(conditions, timeouts, Way.PAUSE, Duration.ZERO, Duration.ZERO, 1)
-                .measure(directory, 1, Duration.ofMinutes(2), progress::add);
+                .measureWhile(directory, Duration.ofMinutes(2), soFar -> {
+                    progress.add(soFar.lost().size());
+                    return soFar.lost().isEmpty();
+                });
 
         // Then
         assertThat(measured.problem()).isEmpty();

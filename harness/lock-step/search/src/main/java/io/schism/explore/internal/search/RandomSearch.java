@@ -19,7 +19,6 @@ import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -128,12 +127,7 @@ public final class RandomSearch {
 
     private record Queued(Future<Optional<Episode>> episode, Origin origin) {}
 
-    /** Creates a search on an open pool. */
-    public RandomSearch(EpisodePool pool, long seed) {
-        this(pool, seed, EnumSet.allOf(ExtraSteps.class));
-    }
-
-    /** Creates a search that takes only some of the extra steps. */
+    /** Creates a search on an open pool, which takes the given extra steps. */
     public RandomSearch(EpisodePool pool, long seed, Set<ExtraSteps> extras) {
         this.extras = extras;
         this.pool = pool;

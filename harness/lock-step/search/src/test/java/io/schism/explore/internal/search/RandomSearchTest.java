@@ -8,9 +8,11 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.toy.ToyStore;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +30,7 @@ class RandomSearchTest {
         List<Episode> episodes = new CopyOnWriteArrayList<>();
         try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), threads)) {
             pool.open(Optional.empty());
-            new RandomSearch(pool, seed)
+            new RandomSearch(pool, seed, EnumSet.allOf(ExtraSteps.class))
                     .explore(
                             OptionalInt.of(1),
                             SettingSpace.EMPTY.always("flaw", flaw),
@@ -66,7 +68,7 @@ class RandomSearchTest {
     @Test
     void drawsNoLearnerForALibraryThatCannotAddOne() throws IOException {
         try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
-            RandomSearch search = new RandomSearch(pool, 1);
+            RandomSearch search = new RandomSearch(pool, 1, EnumSet.allOf(ExtraSteps.class));
             RandomGenerator random = new SplittableRandom(1);
 
             assertThat(Stream.generate(() -> search.draw(random, OptionalInt.empty(), false, SettingSpace.EMPTY))

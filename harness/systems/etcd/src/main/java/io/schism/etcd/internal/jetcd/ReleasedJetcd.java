@@ -62,13 +62,9 @@ public final class ReleasedJetcd {
     /**
      * Finds the release, so that a run without it fails before it starts rather than in every client.
      *
+     * @param user the credentials for members that the user has configured
      * @throws EnvironmentException if the jetcd modules have not been built, or the release has not been fetched
      */
-    public ReleasedJetcd(Client client) {
-        this(client, Optional.empty());
-    }
-
-    /** Like {@link #ReleasedJetcd(Client)}, with the credentials for members that the user has configured. */
     public ReleasedJetcd(Client client, Optional<UserAccess> user) {
         this.user = user;
         this.client = client;

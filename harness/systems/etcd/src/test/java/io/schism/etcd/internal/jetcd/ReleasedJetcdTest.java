@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,7 +45,7 @@ class ReleasedJetcdTest {
 
     @Test
     void treatsUnreachableMemberAsIndeterminate() {
-        SessionFactory stores = new ReleasedJetcd(EtcdSettings.Client.JETCD)
+        SessionFactory stores = new ReleasedJetcd(EtcdSettings.Client.JETCD, Optional.empty())
                 .stores(List.of(new InetSocketAddress("127.0.0.1", 1)), Duration.ofMillis(300));
         try (Session session = stores.open(0)) {
             KeyValue store = session.capability(KeyValue.class).orElseThrow();

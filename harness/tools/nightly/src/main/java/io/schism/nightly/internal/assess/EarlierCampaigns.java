@@ -28,8 +28,7 @@ public final class EarlierCampaigns {
     private final Map<Gate, EarlierFailures> failuresByGate = new ConcurrentHashMap<>();
 
     private EarlierCampaigns(List<CampaignDirectory> newestFirst, boolean stores) {
-        for (int i = newestFirst.size() - 1; i >= 0; i--) {
-            CampaignDirectory earlier = newestFirst.get(i);
+        for (CampaignDirectory earlier : newestFirst.reversed()) {
             try {
                 add(earlier.name(), CampaignIndex.read(earlier, stores));
             } catch (RunStoreException e) {

@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,9 +123,7 @@ public final class EarlierFailures {
      * that a rerun on another build has since lacked.
      */
     public List<IndexedRun> unresolved() {
-        List<IndexedRun> newest = new ArrayList<>(new LinkedHashSet<>(unresolved.values()));
-        Collections.reverse(newest);
-        return newest;
+        return unresolved.values().stream().distinct().toList().reversed();
     }
 
     /**

@@ -231,11 +231,7 @@ public final class BaselineFile {
 
     /** Stores the baseline that a campaign used in its directory. */
     public static void store(Baseline baseline, CampaignDirectory campaign) {
-        campaign.write(
-                COPY,
-                baseline.entries().stream()
-                        .map(entry -> Json.line(FORMAT.write(entry)) + "\n")
-                        .collect(Collectors.joining()));
+        campaign.write(COPY, FORMAT, baseline.entries());
     }
 
     /** Returns the baseline that the campaign in a directory used. */

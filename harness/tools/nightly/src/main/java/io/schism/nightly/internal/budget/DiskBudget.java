@@ -29,13 +29,13 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -79,7 +79,7 @@ public final class DiskBudget {
     private final Consumer<String> progress;
 
     /** The size of each earlier campaign, the oldest first. */
-    private final Map<Path, Long> earlier = new LinkedHashMap<>();
+    private final SequencedMap<Path, Long> earlier = new LinkedHashMap<>();
 
     /** The steps that have been taken in earlier campaigns, which would free nothing more. */
     private final Set<List<Object>> done = new HashSet<>();
@@ -137,9 +137,8 @@ public final class DiskBudget {
     /** Measures the earlier campaigns once, because only this budget changes them. */
     private long earlierBytes() throws IOException {
         if (coversEarlier && earlier.isEmpty()) {
-            List<CampaignDirectory> newestFirst = campaignDirectory.earlier();
-            for (int i = newestFirst.size() - 1; i >= 0; i--) {
-                Path night = newestFirst.get(i).path();
+            for (CampaignDirectory oldest : campaignDirectory.earlier().reversed()) {
+                Path night = oldest.path();
                 if (!Files.isSymbolicLink(night)) { // the user has archived it elsewhere
                     earlier.put(night, size(night));
                 }
@@ -221,10 +220,8 @@ public final class DiskBudget {
             Map<Path, List<FailedRun>> byCampaign = campaigns.failures(gate).runs().stream()
                     .filter(run -> !run.directory().isEmpty())
                     .collect(Collectors.groupingBy(run -> run.campaign().path()));
-            List<Path> newestFirst = new ArrayList<>(earlier.keySet());
-            Collections.reverse(newestFirst);
             earlierRuns = new EarlierRuns(new HashSet<>(), new HashMap<>());
-            for (Path night : newestFirst) {
+            for (Path night : earlier.sequencedKeySet().reversed()) {
                 for (FailedRun run : byCampaign.getOrDefault(night, List.of())) {
                     Path directory = Path.of(run.directory());
                     addEvidence(earlierRuns.evidence, run.campaign(), Optional.of(directory), run.ruling());

@@ -2,7 +2,6 @@ package io.schism.nightly.internal.execute;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
-import io.schism.base.spi.json.Json;
 import io.schism.nightly.internal.format.ResumeFiles;
 import io.schism.nightly.internal.plan.PlannedRun;
 import io.schism.nightly.internal.process.RunProcess;
@@ -69,7 +68,7 @@ record CampaignJob(Runner runner, CampaignDirectory directory) {
     record Attempt(CampaignJob job, Assignment assignment, RunProcess.ProcessOutcome outcome) {}
 
     void assign(Assignment assignment) {
-        directory.write(FILE, Json.line(Assignment.FORMAT.write(assignment)) + "\n");
+        directory.write(FILE, Assignment.FORMAT, List.of(assignment));
     }
 
     /** Returns the attempt that has not been {@linkplain #release released}. */

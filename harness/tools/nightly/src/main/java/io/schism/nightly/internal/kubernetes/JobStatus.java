@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import shaded.schism.tools.jackson.databind.JsonNode;
 
 /** A snapshot of the Job and its pods. Shards are numbered from 1, and the Job's indexes from 0. Not thread-safe. */
@@ -59,7 +58,7 @@ final class JobStatus {
     /** Reads the current status of the Job with this name. */
     static JobStatus of(Kubectl kubectl, String name) {
         JsonNode items = kubectl.list("jobs.batch,pods", "--selector=" + Manifests.JOB_LABEL + "=" + name);
-        return new JobStatus(kubectl, name, stream(items).toList());
+        return new JobStatus(kubectl, name, items.valueStream().toList());
     }
 
     /** Returns whether the Job or any of its pods still exists. Pods on a silent node stay until it returns. */
@@ -239,7 +238,8 @@ final class JobStatus {
     }
 
     private static Optional<JsonNode> condition(JsonNode object, String type, String status) {
-        return stream(object.at("/status/conditions"))
+        return object.at("/status/conditions")
+                .valueStream()
                 .filter(condition -> condition.path("type").asString("").equals(type)
                         && condition.path("status").asString("").equals(status))
                 .findFirst();
@@ -252,9 +252,5 @@ final class JobStatus {
                 .map(range -> range.split("-"))
                 .anyMatch(
                         ends -> Integer.parseInt(ends[0]) <= index && index <= Integer.parseInt(ends[ends.length - 1]));
-    }
-
-    private static Stream<JsonNode> stream(JsonNode array) {
-        return StreamSupport.stream(array.spliterator(), false);
     }
 }

@@ -8,10 +8,10 @@ import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Subprocess;
 import io.schism.core.spi.doctor.Doctor;
+import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
-import io.schism.nightly.internal.shard.RemoteShards;
 import io.schism.nightly.internal.shard.ShardFiles;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.store.AtomicFile;
@@ -143,9 +143,9 @@ public final class PodSession {
     private void poll(String name, long deliveredLines) throws IOException {
         boolean exited = Files.exists(directory.exited());
         CampaignDirectory shard = CampaignDirectory.at(directory.root().resolve(PodDirectory.campaign(name)));
-        Map<String, byte[]> progress = readIfChanged(shard, List.of(RemoteShards.SHARD_FILE));
+        Map<String, byte[]> progress = readIfChanged(shard, List.of(CampaignShard.FILE));
         List<String> others = new ArrayList<>(ShardFiles.records(shard));
-        others.remove(RemoteShards.SHARD_FILE);
+        others.remove(CampaignShard.FILE);
         Map<String, byte[]> records = readIfChanged(shard, others);
         records.putAll(progress);
         sendOutput(deliveredLines);

@@ -9,10 +9,12 @@ import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.RunLinks;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
+import io.schism.nightly.internal.plan.StoredPlan;
 import io.schism.nightly.internal.shard.RemoteShards;
 import io.schism.nightly.internal.shard.ShardFiles;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.triage.CampaignFindings;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.PathAliases;
 import java.io.IOException;
@@ -32,7 +34,6 @@ import java.util.function.Consumer;
  */
 final class ShardClient {
     private static final Duration POLL_PERIOD = Duration.ofSeconds(1);
-    private static final String RUNS_FILE = "campaign.jsonl";
     private static final int MAX_MEGABYTES = 999_999;
     private static final int USAGE_ERROR = 64;
     private static final int HARNESS_ERROR = 70;
@@ -137,7 +138,7 @@ final class ShardClient {
         List<String> arguments = command.arguments(
                 "--name=" + name(),
                 "--runs=" + PodDirectory.RUNS,
-                "--plan=" + directory + RemoteShards.PLAN_FILE,
+                "--plan=" + directory + StoredPlan.FILE,
                 "--shard=" + number + "/" + shards.count(),
                 "--keep=" + Math.max(1, Math.min(MAX_MEGABYTES, keep / 1_000_000)) + "MB",
                 "--no-summary");
@@ -182,7 +183,7 @@ final class ShardClient {
                 EarlierCampaigns.before(shards.campaign()).latestFailingRuns().entrySet()) {
             if (!earlier.getKey().equals(name())) {
                 wire.sendFile(
-                        PodDirectory.campaign(earlier.getKey()) + "/" + RUNS_FILE,
+                        PodDirectory.campaign(earlier.getKey()) + "/" + CampaignDirectory.RUNS_FILE,
                         CampaignDirectory.lines(earlier.getValue()).getBytes(StandardCharsets.UTF_8));
             }
         }
@@ -205,7 +206,7 @@ final class ShardClient {
                 case FILE -> {
                     quota.reserve(message.text(0), message.number(1));
                     wire.receiveFile(message, copy);
-                    if (message.text(0).equals(RUNS_FILE)) {
+                    if (message.text(0).equals(CampaignDirectory.RUNS_FILE)) {
                         shards.runsChanged(number, keep, progress);
                     }
                 }
@@ -225,7 +226,7 @@ final class ShardClient {
         String findings = shards.findingsFor(number);
         if (!findings.equals(sentFindings)) {
             wire.sendFile(
-                    PodDirectory.campaign(name()) + "/" + RemoteShards.FINDINGS_FILE,
+                    PodDirectory.campaign(name()) + "/" + CampaignFindings.FILE,
                     findings.getBytes(StandardCharsets.UTF_8));
             sentFindings = findings;
         }

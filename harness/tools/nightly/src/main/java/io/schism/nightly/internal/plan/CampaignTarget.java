@@ -3,7 +3,6 @@ package io.schism.nightly.internal.plan;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.TestDefaults;
-import io.schism.base.spi.json.Json;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
@@ -86,33 +85,6 @@ public record CampaignTarget(
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
         causes = Collections.unmodifiableMap(new TreeMap<>(causes));
         lockStep = Collections.unmodifiableMap(new TreeMap<>(lockStep));
-    }
-
-    /** Creates a target that has the same options in lock-step. */
-    public CampaignTarget(
-            String name,
-            TestSpec options,
-            List<String> workloads,
-            List<String> faults,
-            int weight,
-            Map<String, String> leftOut,
-            String exploredAs,
-            PinnedBuilds builds,
-            String software,
-            Map<String, Cause> causes) {
-        this(name, options, workloads, faults, weight, leftOut, exploredAs, builds, software, causes, Map.of());
-    }
-
-    /** Creates a target whose builds are not {@linkplain #pinned pinned} yet. */
-    public CampaignTarget(
-            String name,
-            TestSpec options,
-            List<String> workloads,
-            List<String> faults,
-            int weight,
-            Map<String, String> leftOut,
-            String exploredAs) {
-        this(name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.UNKNOWN, "", Map.of());
     }
 
     /** Returns a copy with the builds that are now on this machine. */
@@ -482,10 +454,7 @@ public record CampaignTarget(
 
     /** Stores the targets in the campaign's directory, so that another machine can compute the coverage. */
     public static void write(List<CampaignTarget> targets, CampaignDirectory campaign) {
-        StringBuilder lines = new StringBuilder();
-        targets.forEach(target ->
-                lines.append(Json.line(PlanFormats.TARGET.write(target))).append('\n'));
-        campaign.write(FILE, lines.toString());
+        campaign.write(FILE, PlanFormats.TARGET, targets);
     }
 
     /** Reads the targets that {@link #write} stored; empty if the file is missing. */

@@ -39,10 +39,6 @@ public record Matrix(
         Requirements requirements,
         MatrixFile file,
         Plugins plugins) {
-    /** Returns the matrix that selects everything. */
-    public static Matrix all(Plugins plugins) {
-        return MatrixFile.read(plugins, Optional.empty(), TestSpec.EMPTY, List.of());
-    }
 
     /**
      * A target.

@@ -57,10 +57,6 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
             List.of(TARGETS, "workloads", "faults", "explore", "max-unknown", FAIL_ON_NEW_HARM, "waive");
     private static final double DEFAULT_MAX_UNKNOWN = 5;
 
-    public static Matrix read(Plugins plugins, Path file) {
-        return read(plugins, Optional.of(file), TestSpec.EMPTY, List.of());
-    }
-
     /**
      * Reads a matrix, without running any program that it names.
      *

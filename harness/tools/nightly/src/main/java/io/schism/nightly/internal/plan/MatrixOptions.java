@@ -41,16 +41,6 @@ public record MatrixOptions(
     /** The keys that name a file with the user's own cluster. In a matrix, their paths start in its directory. */
     public static final List<TestKey<String>> CLUSTER_FILES = List.of(TestKey.COMPOSE, TestKey.FROM, TestKey.DATA);
 
-    /** Creates the options of a campaign whose builds are where the user has named them. */
-    public MatrixOptions(Optional<Path> file, TestSpec overrides) {
-        this(file, overrides, List.of(), Map.of());
-    }
-
-    /** Returns the options that select a file as it is, or else everything. */
-    public static MatrixOptions of(Optional<Path> file) {
-        return new MatrixOptions(file, TestSpec.EMPTY);
-    }
-
     /**
      * Reads the matrix, without running any program that it names.
      *

@@ -17,15 +17,6 @@ import java.util.Optional;
  */
 public record PlanOptions(
         Optional<Long> seed, Optional<Path> file, int maxRuns, int shard, int shards, MachineCapacity capacity) {
-    /** Creates the options for one cluster at a time. */
-    public PlanOptions(Optional<Long> seed, Optional<Path> file, int maxRuns, int shard, int shards) {
-        this(seed, file, maxRuns, shard, shards, MachineCapacity.SINGLE);
-    }
-
-    /** Returns the options for one shard of a plan that only the budget limits. */
-    public static PlanOptions shard(int shard, int shards) {
-        return new PlanOptions(Optional.empty(), Optional.empty(), Integer.MAX_VALUE, shard, shards);
-    }
 
     /**
      * Returns the name of the campaign for which {@link #file} was written, or empty if there is no file.

@@ -374,7 +374,8 @@ public final class TargetResolver {
                 explores ? software + ", " + RunInfo.LOCK_STEP : "",
                 entry.usesImages() ? PinnedBuilds.ofImage(type.name(), release) : PinnedBuilds.UNKNOWN,
                 software,
-                causes);
+                causes,
+                Map.of());
     }
 
     /**

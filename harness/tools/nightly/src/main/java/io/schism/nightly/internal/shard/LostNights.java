@@ -3,7 +3,6 @@ package io.schism.nightly.internal.shard;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.InputException;
 import io.schism.base.spi.file.DirectoryTree;
-import io.schism.base.spi.json.Json;
 import io.schism.nightly.internal.format.CallerFiles.Caller;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.store.JsonLines;
@@ -35,7 +34,7 @@ final class LostNights {
      * @param reported whether it has exited with a verdict or an error
      */
     static void checkIn(CampaignDirectory state, String node, Instant now, boolean reported) {
-        state.write(FILE, Json.line(Caller.FORMAT.write(new Caller(node, now, reported))) + "\n");
+        state.write(FILE, Caller.FORMAT, List.of(new Caller(node, now, reported)));
     }
 
     /**

@@ -2,7 +2,6 @@ package io.schism.nightly.internal.shard;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
-import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -45,14 +44,6 @@ import shaded.schism.tools.jackson.core.JacksonException;
  * that each shard has one writer.
  */
 public final class RemoteShards implements AutoCloseable {
-    /** The file that a shard writes last, and that records whether it has finished. */
-    public static final String SHARD_FILE = CampaignShard.FILE;
-
-    /** The file in a shard's directory that holds the plan. */
-    public static final String PLAN_FILE = StoredPlan.FILE;
-
-    /** The file in a shard's directory from which it reads {@link #findingsFor}. */
-    public static final String FINDINGS_FILE = CampaignFindings.FILE;
 
     private static final String DIRECTORY = "shards";
     private static final String SETTINGS_FILE = "settings.json";
@@ -147,7 +138,7 @@ public final class RemoteShards implements AutoCloseable {
         Optional<String> stored = read(SETTINGS_FILE, CallerFormats.SETTINGS);
         if (stored.isEmpty()) {
             matrix.file().write(state);
-            write(SETTINGS_FILE, CallerFormats.SETTINGS, settings);
+            state.write(SETTINGS_FILE, CallerFormats.SETTINGS, List.of(settings));
             return;
         }
         boolean sameMatrix = MatrixFile.of(matrix.plugins(), state).definesSameCampaign(matrix);
@@ -180,19 +171,15 @@ public final class RemoteShards implements AutoCloseable {
 
     /** Stores the Job. Call this before creating it, so that a killed caller can attach again. */
     public void rememberJob(Job job) {
-        write(JOB_FILE, CallerFormats.JOB, job);
+        state.write(JOB_FILE, CallerFormats.JOB, List.of(job));
     }
 
     private <T> Optional<T> read(String name, StoredFormat<T> format) {
         return JsonLines.readFirst(state.path().resolve(name), format);
     }
 
-    private <T> void write(String name, StoredFormat<T> format, T value) {
-        state.write(name, Json.line(format.write(value)) + "\n");
-    }
-
     private boolean hasPlan() {
-        return Files.exists(state.path().resolve(PLAN_FILE));
+        return Files.exists(state.path().resolve(StoredPlan.FILE));
     }
 
     /**
@@ -225,10 +212,10 @@ public final class RemoteShards implements AutoCloseable {
             CampaignDirectory shard = shard(number);
             matrix.file().write(shard);
             CampaignTarget.write(plan.targets(), shard);
-            shard.write(PLAN_FILE, plan.json());
+            shard.write(StoredPlan.FILE, plan.json());
             new CampaignShard(number, count(), 0, "it has not started", true, plan.digest(), false).write(shard);
         }
-        state.write(PLAN_FILE, plan.json());
+        state.write(StoredPlan.FILE, plan.json());
     }
 
     /** Returns whether a shard has reached the end of its budget or plan, and all of its results are here. */
@@ -255,7 +242,7 @@ public final class RemoteShards implements AutoCloseable {
 
     /** Stores the user's paths of the files that the shards get, for the commands in the report. */
     public void rememberPaths(PathAliases paths) {
-        write(PATHS_FILE, CallerFormats.PATHS, paths);
+        state.write(PATHS_FILE, CallerFormats.PATHS, List.of(paths));
     }
 
     /** Takes note that a node has stopped responding, for the report. */

@@ -1,7 +1,6 @@
 package io.schism.nightly.internal.store;
 
 import io.schism.base.spi.file.Sha256;
-import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.Formats;
 import io.schism.nightly.internal.format.EarlySummary;
 import io.schism.nightly.internal.format.ShardFile;
@@ -55,7 +54,7 @@ public final class CampaignContents {
             digests.put(ShardFile.NAME, digestOf(progress));
         }
         ShardFile stated = progress.with(new ShardFile.Holds(campaign.runs().size(), digests));
-        campaign.write(ShardFile.NAME, Json.line(ShardFile.FORMAT.write(stated)) + "\n");
+        campaign.write(ShardFile.NAME, ShardFile.FORMAT, List.of(stated));
     }
 
     /** Keeps another run, or another statement, from covering up the loss of a run. */

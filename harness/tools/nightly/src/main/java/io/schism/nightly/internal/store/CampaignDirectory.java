@@ -3,6 +3,7 @@ package io.schism.nightly.internal.store;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.FirstRun;
 import io.schism.results.spi.store.JsonLines;
@@ -311,9 +312,7 @@ public final class CampaignDirectory {
 
     /** Returns the content of a {@code campaign.jsonl} with these runs. */
     public static String lines(List<CampaignRun> runs) {
-        return runs.stream()
-                .map(run -> Json.line(CampaignLines.FORMAT.write(run)) + "\n")
-                .collect(Collectors.joining());
+        return lines(CampaignLines.FORMAT, runs);
     }
 
     /**
@@ -341,5 +340,16 @@ public final class CampaignDirectory {
             throw new RunStoreException("cannot create", path, e);
         }
         AtomicFile.write(path.resolve(name), content);
+    }
+
+    /** Like {@link #write(String, String)}, with one line of JSON for each value. */
+    public <T> void write(String name, StoredFormat<T> format, List<T> values) {
+        write(name, lines(format, values));
+    }
+
+    private static <T> String lines(StoredFormat<T> format, List<T> values) {
+        return values.stream()
+                .map(value -> Json.line(format.write(value)) + "\n")
+                .collect(Collectors.joining());
     }
 }

@@ -14,12 +14,13 @@ import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.Matrix;
-import io.schism.nightly.internal.plan.MatrixFile;
 import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.Plans;
 import io.schism.nightly.internal.plan.ScopeAssembler;
 import io.schism.nightly.internal.plan.StoredPlan;
 import io.schism.nightly.internal.plan.TargetResolver;
+import io.schism.nightly.internal.process.MachineCapacity;
 import io.schism.nightly.internal.process.ScriptedRuns;
 import io.schism.nightly.internal.replay.RecordedIncident;
 import io.schism.nightly.internal.report.CampaignReport;
@@ -92,7 +93,7 @@ class CampaignIT {
     private Path matrix;
     private Optional<Path> regressions = Optional.empty();
     private Baseline baseline = Baseline.EMPTY;
-    private PlanOptions planOptions = PlanOptions.shard(1, 1);
+    private PlanOptions planOptions = Plans.shard(1, 1);
     private final List<String> lines = new ArrayList<>();
     private final AtomicLong clock = new AtomicLong();
 
@@ -174,7 +175,7 @@ class CampaignIT {
     @Test
     void isValidWhenResumedAfterItsLastRun() throws IOException {
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
-        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 2, 1, 1);
+        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 2, 1, 1, MachineCapacity.SINGLE);
 
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
@@ -185,7 +186,7 @@ class CampaignIT {
     @Test
     void followsGivenPlanAndRejectsAnotherOnResume() throws IOException {
         Files.writeString(matrix, Files.readString(matrix).replace("kill, pause", "kill"));
-        CampaignTarget target = new CampaignTarget(
+        CampaignTarget target = Plans.target(
                 "elsewhere",
                 TestSpec.parse("--system ratis --env local --against none"),
                 List.of("register"),
@@ -198,16 +199,16 @@ class CampaignIT {
                 EarlierCampaigns.NONE,
                 List.of(target),
                 Optional.of(7L),
-                Matrix.all(Plugins.installed()).gate(Baseline.EMPTY));
+                Plans.matrix(Plugins.installed()).gate(Baseline.EMPTY));
         Path file = Files.writeString(runs.resolve("plan.json"), plan.json());
-        planOptions = new PlanOptions(Optional.empty(), Optional.of(file), 3, 1, 2);
+        planOptions = new PlanOptions(Optional.empty(), Optional.of(file), 3, 1, 2, MachineCapacity.SINGLE);
 
         fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(9));
 
         assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 3);
         assertThat(directory().runs().get(1).target()).isEqualTo("elsewhere");
         assertThat(CampaignShard.read(directory().path()).orElseThrow().plan()).isEqualTo(plan.digest());
-        planOptions = new PlanOptions(Optional.of(8L), Optional.empty(), 9, 1, 2);
+        planOptions = new PlanOptions(Optional.of(8L), Optional.empty(), 9, 1, 2, MachineCapacity.SINGLE);
         assertThatThrownBy(() -> fullCampaign("", BUDGET)).hasMessageContaining("another --seed or --plan");
     }
 
@@ -239,7 +240,7 @@ class CampaignIT {
     void reportsUntestedMatrixEntries() throws IOException {
         Files.writeString(
                 matrix, "targets: [{system: ratis}, {system: ratis, set: {read: logged}}]\nworkloads: [lease, set]\n");
-        Matrix parsedMatrix = MatrixFile.read(Plugins.installed(), matrix);
+        Matrix parsedMatrix = Plans.matrix(Plugins.installed(), matrix);
         List<CampaignTarget> targets = TargetResolver.resolve(parsedMatrix, lines::add);
 
         assertThat(new ScopeAssembler(parsedMatrix, parsedMatrix.gate(Baseline.EMPTY), directory())
@@ -260,8 +261,8 @@ class CampaignIT {
                         Plugins.installed(),
                         directory(),
                         BUDGET,
-                        MatrixOptions.of(Optional.of(matrix)),
-                        PlanOptions.shard(1, 1),
+                        Plans.options(Optional.of(matrix)),
+                        Plans.shard(1, 1),
                         Baseline.EMPTY,
                         lines::add))
                 .anyMatch(line -> line.startsWith("ratis 3.3.0, local: --system ratis"))
@@ -287,8 +288,8 @@ class CampaignIT {
                         Plugins.installed(),
                         directory(),
                         BUDGET,
-                        MatrixOptions.of(Optional.of(matrix)),
-                        PlanOptions.shard(1, 1),
+                        Plans.options(Optional.of(matrix)),
+                        Plans.shard(1, 1),
                         Baseline.EMPTY,
                         lines::add))
                 .anyMatch(line -> line.startsWith("etcd custom, local: "))
@@ -297,7 +298,7 @@ class CampaignIT {
         assertThat(marker).doesNotExist();
 
         Files.writeString(matrix, "targets: [{system: etcd, binary: " + program + "}]\n");
-        var unused = TargetResolver.resolve(MatrixFile.read(Plugins.installed(), matrix), line -> {});
+        var unused = TargetResolver.resolve(Plans.matrix(Plugins.installed(), matrix), line -> {});
         assertThat(marker).as("a real campaign probes the program").exists();
     }
 
@@ -322,8 +323,8 @@ class CampaignIT {
                 Plugins.installed(),
                 directory(),
                 BUDGET,
-                MatrixOptions.of(Optional.of(Files.writeString(matrix, yaml))),
-                PlanOptions.shard(1, 1),
+                Plans.options(Optional.of(Files.writeString(matrix, yaml))),
+                Plans.shard(1, 1),
                 Baseline.EMPTY,
                 lines::add);
     }
@@ -385,7 +386,7 @@ class CampaignIT {
         Path etcd = Files.writeString(runs.resolve("etcd"), "#!/bin/sh\necho etcd Version: 3.5.1\n");
         assertThat(etcd.toFile().setExecutable(true)).isTrue();
         Files.writeString(matrix, "targets: [{system: etcd, binary: " + etcd + ", against: none}]\n");
-        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 8, 1, 1);
+        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 8, 1, 1, MachineCapacity.SINGLE);
         String rejection =
                 "[ $1 != explore ] || { echo 'schism: no lock-step here; use test' >&2; exit " + exitCode + "; }\n";
         return fullCampaign(
@@ -503,7 +504,7 @@ class CampaignIT {
     /** Runs two tests and a search on a script that passes for a fork of etcd. */
     private CampaignReport onFork(String commit, String keys, String prologue) throws IOException {
         Files.writeString(matrix, "targets: [{system: etcd, binary: " + etcd("fork", commit) + keys + "}]\n");
-        planOptions = new PlanOptions(Optional.of(1L), Optional.empty(), 3, 1, 1);
+        planOptions = new PlanOptions(Optional.of(1L), Optional.empty(), 3, 1, 1, MachineCapacity.SINGLE);
         return fullCampaign(
                 prologue
                         + FAKE_SCHISM
@@ -551,12 +552,14 @@ class CampaignIT {
         Files.writeString(matrix, "targets: [{system: etcd, binary: \"3.6\"}, {system: ratis}]\n");
         BugCatalog catalog = BugCatalog.of(Plugins.installed());
 
-        assertThat(catalog.canary(MatrixFile.read(Plugins.installed(), matrix))
+        assertThat(catalog.canary(Plans.matrix(Plugins.installed(), matrix))
                         .orElseThrow()
                         .arguments())
                 .contains("read=serializable")
                 .endsWith("--binary", "3.6");
-        assertThat(catalog.canary(Matrix.all(Plugins.installed())).orElseThrow().arguments())
+        assertThat(catalog.canary(Plans.matrix(Plugins.installed()))
+                        .orElseThrow()
+                        .arguments())
                 .contains("read=stale");
     }
 
@@ -572,7 +575,7 @@ class CampaignIT {
 
     @Test
     void skipsATargetAfterThreeHarnessErrorsAndSaysSo() throws IOException {
-        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 3, 1, 1);
+        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 3, 1, 1, MachineCapacity.SINGLE);
         String brokenExceptForCanary = "case $(cat \"$2\") in *stale*) ;; *) exit 70;; esac\n";
 
         CampaignReport report =
@@ -698,9 +701,9 @@ class CampaignIT {
     @Test
     void namesABuildWithoutItsPath() throws IOException {
         MatrixOptions unnamed =
-                new MatrixOptions(Optional.empty(), TestSpec.parse("--system etcd --binary /builds/7/etcd"));
+                Plans.options(Optional.empty(), TestSpec.parse("--system etcd --binary /builds/7/etcd"));
         MatrixOptions named =
-                new MatrixOptions(Optional.of(matrix), unnamed.overrides().with(TestKey.TARGET_NAME, "our-fork"));
+                Plans.options(Optional.of(matrix), unnamed.overrides().with(TestKey.TARGET_NAME, "our-fork"));
 
         assertThat(TargetResolver.preview(unnamed.read(Plugins.installed()), lines::add))
                 .extracting(
@@ -894,7 +897,7 @@ class CampaignIT {
                 List.of("sh", file.toString()),
                 directory(),
                 budget,
-                MatrixOptions.of(Optional.of(matrix)),
+                Plans.options(Optional.of(matrix)),
                 planOptions,
                 baseline,
                 Long.MAX_VALUE,
@@ -924,8 +927,8 @@ class CampaignIT {
                 List.of("sh", file.toString()),
                 directory(),
                 Duration.ofHours(1),
-                MatrixOptions.of(Optional.of(matrix)),
-                PlanOptions.shard(shard, shards),
+                Plans.options(Optional.of(matrix)),
+                Plans.shard(shard, shards),
                 Baseline.EMPTY,
                 Long.MAX_VALUE,
                 line -> {

@@ -7,8 +7,8 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.Polling;
-import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.Plans;
 import io.schism.nightly.internal.process.MachineCapacity;
 import io.schism.nightly.internal.process.ScriptedRuns;
 import io.schism.nightly.internal.store.CampaignDirectory;
@@ -62,7 +62,7 @@ class KilledCampaignIT {
                         List.of("sh", runs.resolve("schism").toString()),
                         CampaignDirectory.named(runs, "killed"),
                         Duration.ofHours(1),
-                        MatrixOptions.of(Optional.of(runs.resolve("nightly.yaml"))),
+                        Plans.options(Optional.of(runs.resolve("nightly.yaml"))),
                         new PlanOptions(Optional.of(1L), Optional.empty(), 5, 1, 1, idle),
                         Baseline.EMPTY,
                         Long.MAX_VALUE,

@@ -11,9 +11,9 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.plan.CampaignTarget;
-import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.Plans;
 import io.schism.nightly.internal.process.MachineCapacity;
 import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.process.Runner;
@@ -145,13 +145,14 @@ public final class SimulatedCampaign {
                         false,
                         ""),
                 "",
-                causes);
+                causes,
+                Map.of());
         Campaign campaign = new Campaign(
                 PLUGINS,
                 List.of(),
                 directory(),
                 budget,
-                MatrixOptions.of(matrix),
+                Plans.options(matrix),
                 new PlanOptions(Optional.of(1L), Optional.empty(), plannedRuns, shard, shards, capacity),
                 baseline,
                 Long.MAX_VALUE,

@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nightly.internal.plan.MatrixOptions;
-import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.Plans;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.RemoteShards;
 import io.schism.nightly.internal.store.CampaignDirectory;
@@ -205,12 +204,7 @@ class KubernetesCampaignTest {
                 Optional.empty());
         CampaignDirectory first = CampaignDirectory.named(directory.resolve("runs"), "tonight");
         try (RemoteShards shards = RemoteShards.open(
-                Plugins.installed(),
-                first,
-                MatrixOptions.of(Optional.empty()),
-                PlanOptions.shard(1, 1),
-                Baseline.EMPTY,
-                "")) {
+                Plugins.installed(), first, Plans.options(Optional.empty()), Plans.shard(1, 1), Baseline.EMPTY, "")) {
             KubernetesCampaign campaign =
                     new KubernetesCampaign(kubectl, new Manifests(options), shards, command, 1, line -> {});
             if (stopped) {

@@ -8,7 +8,7 @@ import io.schism.api.system.BuildFiles;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.plan.LocalBuilds;
-import io.schism.nightly.internal.plan.MatrixOptions;
+import io.schism.nightly.internal.plan.Plans;
 import io.schism.nightly.internal.shard.ShardFiles;
 import io.schism.results.spi.report.PathAliases;
 import java.io.ByteArrayInputStream;
@@ -45,7 +45,7 @@ class PortableBuildTest {
         Path reference = Files.writeString(caller.resolve("etcd-old"), "yesterday");
         Path matrix = Files.writeString(
                 caller.resolve("nightly.yaml"), "{system: etcd, binary: %s, against: %s}".formatted(etcd, reference));
-        LocalBuilds.of(Plugins.installed(), MatrixOptions.of(Optional.of(matrix)), line -> {})
+        LocalBuilds.of(Plugins.installed(), Plans.options(Optional.of(matrix)), line -> {})
                 .forEach(command::addBuild);
         Files.writeString(etcd, "tomorrow");
 
@@ -69,7 +69,7 @@ class PortableBuildTest {
         }
         Path matrix = Files.writeString(
                 caller.resolve("nightly.yaml"), "{system: ratis, binary: %s, against: none}".formatted(caller));
-        LocalBuilds.of(Plugins.installed(), MatrixOptions.of(Optional.of(matrix)), line -> {})
+        LocalBuilds.of(Plugins.installed(), Plans.options(Optional.of(matrix)), line -> {})
                 .forEach(command::addBuild);
 
         receive(sent());

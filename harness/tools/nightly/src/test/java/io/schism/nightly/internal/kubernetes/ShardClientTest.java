@@ -10,8 +10,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.budget.CampaignShard;
-import io.schism.nightly.internal.plan.MatrixOptions;
-import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.Plans;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.RemoteShards;
 import io.schism.nightly.internal.shard.ShardFiles;
@@ -315,12 +314,7 @@ class ShardClientTest {
     private RemoteShards open(Optional<Path> matrix, String settings) {
         CampaignDirectory first = CampaignDirectory.named(directory.resolve("runs"), "tonight");
         return RemoteShards.open(
-                Plugins.installed(),
-                first,
-                MatrixOptions.of(matrix),
-                PlanOptions.shard(1, 2),
-                Baseline.EMPTY,
-                settings);
+                Plugins.installed(), first, Plans.options(matrix), Plans.shard(1, 2), Baseline.EMPTY, settings);
     }
 
     /** Lets a pod record runs and exit, and returns its working directory. */

@@ -24,6 +24,7 @@ class LockStepOptionsTest {
                     "",
                     PinnedBuilds.ofImage("etcd", "3.7.5"),
                     "etcd 3.7.5",
+                    Map.of(),
                     Map.of())
             .exploredWith(IN_LOCK_STEP);
 
@@ -41,7 +42,7 @@ class LockStepOptionsTest {
 
     @Test
     void aStoredPlanCannotNameAnotherProgram() {
-        Matrix matrix = Matrix.all(Plugins.installed());
+        Matrix matrix = Plans.matrix(Plugins.installed());
         CampaignTarget other = TARGET.exploredWith(IN_LOCK_STEP.with(TestKey.BINARY, "/other/etcd"));
 
         assertThat(TARGET.covers(TARGET, matrix)).isTrue();

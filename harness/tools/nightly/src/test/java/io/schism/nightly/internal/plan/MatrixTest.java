@@ -81,7 +81,7 @@ class MatrixTest {
         Path file = Files.writeString(
                 directory.resolve("wide.yaml"), "\uFEFFsystem: etcd\r\nnodes: 7\r\n", StandardCharsets.UTF_16LE);
 
-        assertThat(MatrixFile.read(Plugins.installed(), file).targets())
+        assertThat(Plans.matrix(Plugins.installed(), file).targets())
                 .isNotEmpty()
                 .allSatisfy(
                         target -> assertThat(target.test().get(TestKey.NODES)).isEqualTo(7));
@@ -184,6 +184,6 @@ class MatrixTest {
     }
 
     private Matrix read(String text) throws IOException {
-        return MatrixFile.read(Plugins.installed(), Files.writeString(directory.resolve("nightly.yaml"), text));
+        return Plans.matrix(Plugins.installed(), Files.writeString(directory.resolve("nightly.yaml"), text));
     }
 }

@@ -35,7 +35,7 @@ class NightlySchemaTest {
     @MethodSource("validFiles")
     void bothAccept(String yaml) throws IOException {
         assertThat(NIGHTLY.validate(yaml)).isEmpty();
-        assertThat(read(yaml).definesSameCampaign(Matrix.all(Plugins.installed())))
+        assertThat(read(yaml).definesSameCampaign(Plans.matrix(Plugins.installed())))
                 .isFalse();
     }
 
@@ -66,6 +66,6 @@ class NightlySchemaTest {
     }
 
     private Matrix read(String yaml) throws IOException {
-        return MatrixFile.read(Plugins.installed(), Files.writeString(directory.resolve("nightly.yaml"), yaml));
+        return Plans.matrix(Plugins.installed(), Files.writeString(directory.resolve("nightly.yaml"), yaml));
     }
 }

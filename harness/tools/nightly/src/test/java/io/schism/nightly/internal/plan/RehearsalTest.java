@@ -178,7 +178,7 @@ class RehearsalTest {
                 1,
                 List.of(new RejectedFlag(OLD, "--new", "")));
         TestSpec options = TestSpec.parse("--system etcd --binary 3.7 --against 3.6 --set tls=mutual");
-        return new CampaignTarget(
+        return Plans.target(
                         SampleRuns.ETCD, options, List.of("store"), List.of("kill@one"), 1, Map.of(), "etcd, lock-step")
                 .with(new PinnedBuilds(
                         new Build("new", NEW, ""), new Build("old", OLD, ""), "3.6", false, false, "", upgrade));
@@ -190,7 +190,7 @@ class RehearsalTest {
                 EarlierCampaigns.NONE,
                 List.of(target),
                 Optional.of(1L),
-                Matrix.all(PLUGINS).gate(Baseline.EMPTY));
+                Plans.matrix(PLUGINS).gate(Baseline.EMPTY));
     }
 
     private CampaignRun rehearsal(Map<String, Double> metrics, String incomplete, Failure... failures) {
@@ -208,7 +208,7 @@ class RehearsalTest {
         CampaignTarget.write(List.of(target), campaign());
         Stream.of(added).forEach(campaign()::add);
         CampaignDirectory stored = campaign();
-        Matrix matrix = Matrix.all(PLUGINS);
+        Matrix matrix = Plans.matrix(PLUGINS);
         Gate gate = matrix.gate(Baseline.EMPTY);
         return new CampaignReport(
                 stored,

@@ -54,10 +54,10 @@ class RequirementsTest {
     void requiresDiskFaultsOnlyWhereTheyAreAvailable() throws IOException {
         CampaignRun run = run(Map.of("ok", 2e4, "coverage.disk-fault", 0.0));
         CampaignTarget withDisks =
-                new CampaignTarget(TARGET, TestSpec.EMPTY, List.of("store"), List.of("disk:full"), 1, Map.of(), "");
+                Plans.target(TARGET, TestSpec.EMPTY, List.of("store"), List.of("disk:full"), 1, Map.of(), "");
 
         assertThat(unmet("", Map.of("disk:full", "no FUSE"), run)).isEmpty();
-        assertThat(obstacle(Matrix.all(Plugins.installed()), withDisks, List.of(run)))
+        assertThat(obstacle(Plans.matrix(Plugins.installed()), withDisks, List.of(run)))
                 .contains("waive: [disk-fault]");
     }
 
@@ -112,7 +112,7 @@ class RequirementsTest {
     @ValueSource(strings = {"etcd", "ratis"})
     void requiresASnapshotInstallationAndProvokesItWithFrequentSnapshots(String system) {
         Plugins plugins = Plugins.installed();
-        CampaignTarget target = new CampaignTarget(
+        CampaignTarget target = Plans.target(
                 TARGET,
                 TestSpec.parse("--system " + system),
                 List.of("set", "store"),
@@ -122,10 +122,10 @@ class RequirementsTest {
                 "");
         List<CampaignRun> runs = Collections.nCopies(3, run(Map.of("ok", 2e4, "coverage.snapshot-installed", 0.0)));
 
-        PlannedRun steered = new Steering(Matrix.all(plugins), List.of(target), name -> Optional.empty())
+        PlannedRun steered = new Steering(Plans.matrix(plugins), List.of(target), name -> Optional.empty())
                 .adjust(PlannedRun.of(plugins, target, "set", List.of("kill@one"), 3), runs);
 
-        assertThat(obstacle(Matrix.all(plugins), target, runs)).contains("waive: [snapshot-installed]");
+        assertThat(obstacle(Plans.matrix(plugins), target, runs)).contains("waive: [snapshot-installed]");
         assertThat(steered.arguments()).contains("builtin:node-left-behind");
         assertThat(steered.faults()).containsExactly("partition@one");
         assertThat(steered.test().get(TestKey.SET)).isNotEmpty().isEqualTo(target.frequentSnapshots(plugins));
@@ -160,8 +160,8 @@ class RequirementsTest {
     private String unmet(String yaml, Map<String, String> leftOut, CampaignRun... runs) throws IOException {
         Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
         CampaignTarget target =
-                new CampaignTarget(TARGET, TestSpec.EMPTY, List.of("store"), List.of("pause@leader"), 1, leftOut, "");
-        return obstacle(MatrixFile.read(Plugins.installed(), file), target, List.of(runs));
+                Plans.target(TARGET, TestSpec.EMPTY, List.of("store"), List.of("pause@leader"), 1, leftOut, "");
+        return obstacle(Plans.matrix(Plugins.installed(), file), target, List.of(runs));
     }
 
     private String obstacle(Matrix matrix, CampaignTarget target, List<CampaignRun> runs) {
@@ -176,7 +176,7 @@ class RequirementsTest {
     /** Returns the workload and the faults of the run that is executed in place of one of {@code set} with a fault. */
     private String steered(String yaml, String fault, CampaignRun... runs) throws IOException {
         Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
-        CampaignTarget target = new CampaignTarget(
+        CampaignTarget target = Plans.target(
                 TARGET,
                 TestSpec.EMPTY,
                 List.of("set", "store"),
@@ -185,7 +185,7 @@ class RequirementsTest {
                 Map.of(),
                 "");
         PlannedRun run = new Steering(
-                        MatrixFile.read(Plugins.installed(), file), List.of(target), name -> Optional.empty())
+                        Plans.matrix(Plugins.installed(), file), List.of(target), name -> Optional.empty())
                 .adjust(PlannedRun.of(Plugins.installed(), target, "set", List.of(fault), 1), List.of(runs));
         return run.workload() + " " + String.join(",", run.faults());
     }

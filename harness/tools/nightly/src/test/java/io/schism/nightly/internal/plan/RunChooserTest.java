@@ -45,7 +45,7 @@ class RunChooserTest {
     @Test
     void targetThatKeepsItsSettingsGetsNoOthersAndSharesThemWithItsReference() {
         TestSpec options = TestSpec.parse("--system ratis --set pre-vote=off --keep-settings");
-        CampaignTarget target = new CampaignTarget("a", options, WORKLOADS, FAULTS, 1, Map.of(), "a, lock-step");
+        CampaignTarget target = Plans.target("a", options, WORKLOADS, FAULTS, 1, Map.of(), "a, lock-step");
 
         for (int seed = 0; seed < 6; seed++) {
             for (String fault : List.of("kill@one", "targeted", "crash-point")) {
@@ -87,8 +87,8 @@ class RunChooserTest {
         RunChooser chooser = new RunChooser(
                 Plugins.installed(),
                 List.of(
-                        new CampaignTarget("a", TestSpec.EMPTY, WORKLOADS, faults, 1, Map.of(), ""),
-                        new CampaignTarget("b", TestSpec.EMPTY, List.of("bank"), faults, 1, Map.of(), "")),
+                        Plans.target("a", TestSpec.EMPTY, WORKLOADS, faults, 1, Map.of(), ""),
+                        Plans.target("b", TestSpec.EMPTY, List.of("bank"), faults, 1, Map.of(), "")),
                 7);
         List<PlannedRun> plannedRuns =
                 IntStream.range(0, 4).mapToObj(i -> chooser.next()).toList();
@@ -102,7 +102,7 @@ class RunChooserTest {
     void startsWithFallbackWorkloadsWhenStoreIsUnsupported() {
         RunChooser chooser = new RunChooser(
                 Plugins.installed(),
-                List.of(new CampaignTarget(
+                List.of(Plans.target(
                         "a",
                         TestSpec.EMPTY,
                         List.of("bank", "register", "append"),
@@ -127,7 +127,7 @@ class RunChooserTest {
         List<String> workloads = List.of("counter", "set", "bank", "wr", "fencing");
         RunChooser chooser = new RunChooser(
                 Plugins.installed(),
-                List.of(new CampaignTarget(
+                List.of(Plans.target(
                         "a",
                         TestSpec.EMPTY,
                         workloads,
@@ -168,15 +168,14 @@ class RunChooserTest {
     }
 
     private static CampaignTarget target(String name, int weight) {
-        return new CampaignTarget(name, TestSpec.parse("--system " + name), WORKLOADS, FAULTS, weight, Map.of(), "");
+        return Plans.target(name, TestSpec.parse("--system " + name), WORKLOADS, FAULTS, weight, Map.of(), "");
     }
 
     @Test
     void enablesSelfChecksInSomeRunsUnlessTargetSetsThem() {
-        CampaignTarget etcd =
-                new CampaignTarget("a", TestSpec.parse("--system etcd"), WORKLOADS, FAULTS, 1, Map.of(), "");
-        CampaignTarget unchecked = new CampaignTarget(
-                "b", TestSpec.parse("--system etcd --set verify=off"), WORKLOADS, FAULTS, 1, Map.of(), "");
+        CampaignTarget etcd = Plans.target("a", TestSpec.parse("--system etcd"), WORKLOADS, FAULTS, 1, Map.of(), "");
+        CampaignTarget unchecked =
+                Plans.target("b", TestSpec.parse("--system etcd --set verify=off"), WORKLOADS, FAULTS, 1, Map.of(), "");
 
         assertThat(PlannedRun.of(Plugins.installed(), etcd, "store", FAULTS, 3).arguments())
                 .contains("verify=on", "catch-up-entries=1000000");
@@ -196,7 +195,7 @@ class RunChooserTest {
     private static boolean combinesMessagesWithLoss(String environment) {
         List<String> both = List.of("message:drop", "packet:loss");
         CampaignTarget target =
-                new CampaignTarget("a", TestSpec.parse("--env " + environment), WORKLOADS, both, 1, Map.of(), "");
+                Plans.target("a", TestSpec.parse("--env " + environment), WORKLOADS, both, 1, Map.of(), "");
         RunChooser chooser = new RunChooser(Plugins.installed(), List.of(target), 7);
         return IntStream.range(0, 10).anyMatch(i -> chooser.next().faults().containsAll(both));
     }
@@ -208,9 +207,8 @@ class RunChooserTest {
         RunChooser chooser = new RunChooser(
                 Plugins.installed(),
                 List.of(
-                        new CampaignTarget("all", TestSpec.EMPTY, WORKLOADS, all, 1, Map.of(), ""),
-                        new CampaignTarget(
-                                "fewer", TestSpec.EMPTY, WORKLOADS, all.subList(1, all.size()), 1, Map.of(), "")),
+                        Plans.target("all", TestSpec.EMPTY, WORKLOADS, all, 1, Map.of(), ""),
+                        Plans.target("fewer", TestSpec.EMPTY, WORKLOADS, all.subList(1, all.size()), 1, Map.of(), "")),
                 7);
 
         assertThat(IntStream.range(0, 24)
@@ -225,8 +223,7 @@ class RunChooserTest {
 
     @Test
     void lengthensRunsOfLongCampaignsAndKeepsSomeProductionTimeouts() {
-        CampaignTarget target =
-                new CampaignTarget("a", TestSpec.EMPTY, WORKLOADS, List.of("kill@one"), 1, Map.of(), "");
+        CampaignTarget target = Plans.target("a", TestSpec.EMPTY, WORKLOADS, List.of("kill@one"), 1, Map.of(), "");
         List<PlannedRun> runs = IntStream.range(0, 8)
                 .mapToObj(seed -> PlannedRun.of(Plugins.installed(), target, "store", List.of("targeted"), seed))
                 .toList();
@@ -246,7 +243,7 @@ class RunChooserTest {
         List<String> others = Scenarios.forCluster(FaultCatalog.standard()).faults().stream()
                 .filter(fault -> !needFuse.contains(fault))
                 .toList();
-        Function<String, CampaignTarget> target = reason -> new CampaignTarget(
+        Function<String, CampaignTarget> target = reason -> Plans.target(
                 "a",
                 TestSpec.EMPTY,
                 WORKLOADS,
@@ -274,7 +271,7 @@ class RunChooserTest {
         "--system etcd, targeted, ''"
     })
     void sweepsOnThreeNodesUnlessTheMatrixSetsTheirNumber(String options, String faults, String nodes) {
-        CampaignTarget target = new CampaignTarget("a", TestSpec.parse(options), WORKLOADS, List.of(), 1, Map.of(), "");
+        CampaignTarget target = Plans.target("a", TestSpec.parse(options), WORKLOADS, List.of(), 1, Map.of(), "");
 
         List<String> arguments = PlannedRun.of(Plugins.installed(), target, "register", List.of(faults), 1)
                 .arguments();
@@ -285,7 +282,7 @@ class RunChooserTest {
 
     @Test
     void sweepsCrashPointsWithOneFileForAllCampaigns() {
-        CampaignTarget target = new CampaignTarget(
+        CampaignTarget target = Plans.target(
                 "a",
                 TestSpec.EMPTY,
                 WORKLOADS,
@@ -304,7 +301,7 @@ class RunChooserTest {
         assertThat(sweeps.get(0).crashPointsFile(Path.of("campaigns/monday")))
                 .isPresent()
                 .isEqualTo(sweeps.get(1).crashPointsFile(Path.of("campaigns/tuesday")));
-        assertThat(new CampaignTarget("a", TestSpec.EMPTY, WORKLOADS, List.of("power@one"), 1, Map.of(), "")
+        assertThat(Plans.target("a", TestSpec.EMPTY, WORKLOADS, List.of("power@one"), 1, Map.of(), "")
                         .allowsCrashPoints())
                 .isFalse();
     }
@@ -312,7 +309,7 @@ class RunChooserTest {
     @Test
     void exploresInEveryFifthRunOfATargetThatSupportsIt() {
         TestSpec options = TestSpec.parse("--system etcd --env local --binary 3.7");
-        CampaignTarget explored = new CampaignTarget("a", options, WORKLOADS, FAULTS, 1, Map.of(), "a, lock-step");
+        CampaignTarget explored = Plans.target("a", options, WORKLOADS, FAULTS, 1, Map.of(), "a, lock-step");
         RunChooser chooser = new RunChooser(Plugins.installed(), List.of(explored, target("b", 1)), 7);
 
         List<PlannedRun> runs = Stream.generate(chooser::next).limit(90).toList();

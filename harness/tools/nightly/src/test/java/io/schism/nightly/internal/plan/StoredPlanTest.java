@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StoredPlanTest {
-    private static final CampaignTarget TARGET = new CampaignTarget(
+    private static final CampaignTarget TARGET = Plans.target(
             "ratis, local",
             TestSpec.EMPTY,
             List.of("register", "set"),
@@ -41,7 +41,7 @@ class StoredPlanTest {
     void planWithTheArgumentsOfItsClientInClearResumesOnlyWithThose() {
         StoredPlan stored = new StoredPlan(
                 "night", 1, List.of(target(client("./c -pOne"))), List.of(), RunChooser.History.of(List.of()));
-        Matrix matrix = Matrix.all(Plugins.installed());
+        Matrix matrix = Plans.matrix(Plugins.installed());
 
         stored.requireWithin(matrix, List.of(target(client("./c -pOne").withProgramSealed())));
         assertThatThrownBy(() -> stored.requireWithin(
@@ -54,7 +54,7 @@ class StoredPlanTest {
     }
 
     private static CampaignTarget target(TestSpec options) {
-        return new CampaignTarget("custom", options, TARGET.workloads(), TARGET.faults(), 1, Map.of(), "");
+        return Plans.target("custom", options, TARGET.workloads(), TARGET.faults(), 1, Map.of(), "");
     }
 
     @Test
@@ -140,7 +140,7 @@ class StoredPlanTest {
                 EarlierCampaigns.before(CampaignDirectory.named(runs, name)),
                 List.of(TARGET),
                 seed,
-                Matrix.all(Plugins.installed()).gate(baseline));
+                Plans.matrix(Plugins.installed()).gate(baseline));
     }
 
     private static List<PlannedRun> firstRuns(StoredPlan stored) {

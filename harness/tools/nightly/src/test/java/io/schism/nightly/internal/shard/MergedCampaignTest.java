@@ -11,6 +11,7 @@ import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.budget.DiskBudget;
 import io.schism.nightly.internal.budget.StoredRuns;
 import io.schism.nightly.internal.plan.CampaignTarget;
+import io.schism.nightly.internal.plan.Plans;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MergedCampaignTest {
     private static final Instant START = Instant.parse("2026-12-17T20:00:00Z");
-    private static final CampaignTarget RATIS = new CampaignTarget(
+    private static final CampaignTarget RATIS = Plans.target(
             "ratis, local",
             TestSpec.EMPTY,
             List.of("register", "set"),

@@ -7,6 +7,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.PinnedBuilds;
+import io.schism.nightly.internal.plan.Plans;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.comparison.ReferenceComparison;
@@ -46,6 +47,7 @@ class ReferenceBuildTest {
                 "",
                 builds,
                 "",
+                Map.of(),
                 Map.of());
 
         List<KnownBug> bugs = new ReferenceBuild(target, BugCatalog.of(Plugins.installed()))
@@ -67,7 +69,7 @@ class ReferenceBuildTest {
     })
     void searchVouchesOnlyForTheSameUnexplainedRule(String inRealTime, String inLockStep, String bug, boolean known) {
         CampaignTarget target =
-                new CampaignTarget("ratis, local", TestSpec.EMPTY, List.of(), List.of(), 1, Map.of(), LOCK_STEP);
+                Plans.target("ratis, local", TestSpec.EMPTY, List.of(), List.of(), 1, Map.of(), LOCK_STEP);
         Failure failure = new Failure("any", Anomaly.of(inRealTime), "", 1, "");
         Finding old = Finding.passedOver(
                 Status.OLD,
