@@ -20,7 +20,7 @@ class LeaseRecognitionTest extends RecognitionFixture {
     @CsvSource({
         "3.7.5,  pause,     10, 2, etcd-leases-after-pause",
         "3.7.5,  stutter,   10, 2, etcd-leases-after-pause",
-        "3.7.5,  service,   10, 2, none",
+        "3.7.5,  service,   10, 2, etcd-leases-after-stall",
         "3.7.5,  partition, 10, 2, etcd-leases-after-partition",
         "3.8.0-alpha.0, partition, 10, 2, etcd-leases-after-partition",
         "3.4.23, disk,      10, 2, etcd-renewed-leases",
