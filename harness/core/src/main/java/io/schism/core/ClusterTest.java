@@ -334,10 +334,6 @@ public final class ClusterTest {
             return outcome.combined();
         }
 
-        Result judged() {
-            return outcome.result();
-        }
-
         RunRecord record() {
             return outcome.record();
         }
@@ -409,13 +405,14 @@ public final class ClusterTest {
     }
 
     static void requireValid(TestResult outcome) {
+        Result result = outcome.outcome.result();
         if (outcome.verdict() != Verdict.VALID) {
             throw new AssertionError(explanation(outcome));
         }
         PassedTest.print(
                 outcome.record(),
-                outcome.judged(),
-                outcome.judged().passing().stream().map(Finding::describe).toList(),
+                result,
+                result.passing().stream().map(Finding::describe).toList(),
                 outcome.directory());
     }
 
@@ -446,7 +443,7 @@ public final class ClusterTest {
      * report.
      */
     public static String explanation(TestResult outcome) {
-        Result result = outcome.judged();
+        Result result = outcome.outcome.result();
         String summary = ConsoleSummary.ofFailure(
                 outcome.record(), result, outcome.directory().toAbsolutePath().toString());
         if (result.decided().stream().allMatch(finding -> finding.status() == Status.NEW)) {

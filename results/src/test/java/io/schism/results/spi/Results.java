@@ -71,9 +71,11 @@ public final class Results {
         return new Result(
                 verdict,
                 verdict == Verdict.VALID && !findings.isEmpty(),
+                run.failed() ? Verdict.INVALID : verdict,
                 run.describe(),
                 new Assessment(whole, limits, whole),
-                findings,
+                findings.stream().sorted(Finding.WORST_FIRST).toList(),
+                run.scope(),
                 run,
                 attribution);
     }

@@ -244,7 +244,6 @@ public final class CombinedCheck implements IncrementalCheck {
                             && part.firstViolationTime().orElse(cutoff) >= cutoff
                     ? inconclusive(part)
                     : part);
-            all.removeIf(part -> part.checker().equals(CUTOFF)); // from an earlier check of the same run
             all.add(CheckResult.unknown(
                     CUTOFF,
                     "checking ended" + Formats.at(cutoff)

@@ -38,7 +38,7 @@ class ApplicationVerdictTest extends RecognitionFixture {
         others = List.of(results);
         RunRecord run = record(APPLICATION.name(), library).with(CheckResult.compose("run", others), List.of());
         return new CheckedRun(run, HistoryArchive.of(run.history()), Optional.of(APPLICATION), List.of(), budget)
-                .judge(Baseline.EMPTY, problem -> {});
+                .decide(Baseline.EMPTY, problem -> {});
     }
 
     @Test

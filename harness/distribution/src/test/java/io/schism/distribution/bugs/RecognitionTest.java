@@ -392,7 +392,7 @@ class RecognitionTest extends RecognitionFixture {
                                 budget,
                                 slow,
                                 Failure::comparison)
-                        .judge(Baseline.EMPTY, _ -> {})
+                        .decide(Baseline.EMPTY, _ -> {})
                         .attribution()
                         .label()
                         .orElseThrow()

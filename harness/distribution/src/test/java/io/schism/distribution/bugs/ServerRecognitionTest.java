@@ -174,7 +174,7 @@ class ServerRecognitionTest {
                         Budget.ofDefaults(),
                         Observed.of(result).withAvoided(notTested),
                         Failure::comparison)
-                .judge(Baseline.EMPTY, Assertions::fail);
+                .decide(Baseline.EMPTY, Assertions::fail);
     }
 
     private static Object parse(String json) {

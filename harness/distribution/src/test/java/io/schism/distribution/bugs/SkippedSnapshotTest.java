@@ -43,7 +43,7 @@ class SkippedSnapshotTest extends RecognitionFixture {
         script(SNAPSHOT, 1);
         CheckedRun run = checkedRun("etcd", ETCD);
 
-        Result verdict = run.judge(shippedBaseline(), problem -> {});
+        Result verdict = run.decide(shippedBaseline(), problem -> {});
 
         assertThat(verdict.rejected()).isEmpty();
         assertThat(verdict.verdict()).isEqualTo(Verdict.UNKNOWN);

@@ -75,7 +75,7 @@ class StaleReadRecognitionTest extends RecognitionFixture {
                         budget,
                         Observed.of(run.result()).withScope(Scope.EMPTY).withAvoided(leftOut),
                         Failure::comparison)
-                .judge(Baseline.EMPTY, problem -> {});
+                .decide(Baseline.EMPTY, problem -> {});
 
         assertThat(CheckerList.combined(verdict).notTested()).containsExactly("other");
     }

@@ -4,6 +4,7 @@ import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.Texts;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -191,6 +192,15 @@ public final class StoredFormat<T> {
      */
     public static <E extends Enum<E>> E constant(Class<E> type, String name) {
         return Enum.valueOf(type, name.replace('-', '_').toUpperCase(Locale.ROOT));
+    }
+
+    /** Like {@link #constant}, for a name that only another version may know. */
+    public static <E extends Enum<E>> Optional<E> knownConstant(Class<E> type, String name) {
+        try {
+            return Optional.of(constant(type, name));
+        } catch (IllegalArgumentException unknown) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the words that follow the name of a file whose version is too new. */

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * What a run has shown, before any baseline or reference applies. The {@code Judge} makes a {@link Result} of it.
  * Immutable.
  *
- * @param checks the combined result of the checkers
+ * @param checks the combined result of the checkers. A part that reports a cutoff or a stuck episode moves to the
+ *     problems, and the others get their {@link #listedName}.
  * @param problems the most fundamental first
  * @param limits empty if the user has set none
  * @param declared the part of the {@link #scope} that only the harness knows; empty if it has declared none
@@ -36,8 +37,40 @@ public record Observed(
     public static final CheckResult NO_CHECKS = CheckResult.valid("run", "");
 
     public Observed {
-        problems = List.copyOf(problems);
+        List<Problem> all = new ArrayList<>(problems);
+        List<CheckResult> checkers = new ArrayList<>();
+        for (CheckResult part : checks.parts()) {
+            Problem.listedAs(part, checkers)
+                    .filter(found -> found.kind() == Problem.Kind.CUTOFF || found.kind() == Problem.Kind.LOCK_STEP)
+                    .ifPresentOrElse(
+                            found -> {
+                                all.removeIf(ofEarlierCheck -> ofEarlierCheck.kind() == found.kind());
+                                all.add(found);
+                            },
+                            () -> checkers.add(part.withChecker(listedName(part))));
+        }
+        if (checks.parts().isEmpty()) {
+            checks = checks.withChecker(listedName(checks));
+        } else {
+            checks = checkers.isEmpty() ? NO_CHECKS : checks.withParts(checkers);
+        }
+        problems = List.copyOf(all);
         avoided = List.copyOf(avoided);
+    }
+
+    /**
+     * Returns the name under which a checker's result is listed. Files list the scope, the limits and the problems among
+     * the checkers, so a user's result that could be taken for one of those has its {@link #distinctName}.
+     */
+    private static String listedName(CheckResult result) {
+        boolean taken = List.of(Scope.NAME, Assessment.LIMITS).contains(result.checker())
+                || Problem.listedAs(result, List.of()).isPresent();
+        return taken ? distinctName(result.checker()) : result.checker();
+    }
+
+    /** Returns a name for a checker that no entry of the harness has. */
+    public static String distinctName(String checker) {
+        return checker + "-checker";
     }
 
     /** Returns the result of some checkers, and nothing else. */
@@ -63,6 +96,11 @@ public record Observed(
     /** Returns a copy with other problems. */
     public Observed withProblems(List<Problem> others) {
         return new Observed(checks, others, limits, declared, avoided, failedFast);
+    }
+
+    /** Returns a copy with a problem that is more fundamental than its own. */
+    public Observed withFirst(Problem problem) {
+        return withProblems(Stream.concat(Stream.of(problem), problems.stream()).toList());
     }
 
     /** Returns a copy with the measurements of limits. */
@@ -216,18 +254,25 @@ public record Observed(
                 && obstacles().size() == lacking.size();
     }
 
+    /** Describes the first problem or undecided checker {@linkplain #inOrder in order}; empty if there is none. */
+    public Optional<String> firstUndecided(Function<CheckResult, String> ofChecker) {
+        return inOrder(
+                        problem -> Optional.of(problem.describe()),
+                        checker -> Optional.of(checker)
+                                .filter(_ -> checker.verdict() == Verdict.UNKNOWN)
+                                .map(ofChecker))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .or(() -> Optional.of(checks.reason()).filter(_ -> checks.verdict() == Verdict.UNKNOWN));
+    }
+
     /** Describes in one line the first violation, or else the first gap and any exceeded limit, or else the checks. */
     public String describe() {
         if (checks.verdict() == Verdict.INVALID) {
             return checks.reason();
         }
-        Optional<String> gap = inOrder(
-                        problem -> Optional.of(problem.describe()),
-                        checker -> Optional.of(checks.reason()).filter(_ -> checker.verdict() == Verdict.UNKNOWN))
-                .flatMap(Optional::stream)
-                .findFirst()
-                .or(() -> Optional.of(checks.reason()).filter(_ -> checks.verdict() == Verdict.UNKNOWN))
-                .or(() -> scope().obstacle().map(ScopeText::obstacle));
+        Optional<String> gap =
+                firstUndecided(_ -> checks.reason()).or(() -> scope().obstacle().map(ScopeText::obstacle));
         if (!exceededLimits().isEmpty()) {
             return gap.map(first -> first + "; ").orElse("")
                     + limits.orElseThrow().summary();

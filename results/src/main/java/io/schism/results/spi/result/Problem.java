@@ -1,7 +1,10 @@
 package io.schism.results.spi.result;
 
+import io.schism.checkers.CheckResult;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Something that kept a test from being complete, and that is no finding. A result with a problem is never valid.
@@ -27,9 +30,13 @@ public record Problem(Kind kind, String reason, Optional<String> after) {
         WORKLOAD,
         /** A file of the run could not be written, as on a full disk. */
         STORAGE,
-        /** Anything else that was not tested or not decided. Its reason needs no label. */
+        /** The operations after a failure of the harness, or after a partially injected fault, were not checked. */
+        CUTOFF,
+        /** An episode in lock-step got stuck, or had a message that could not be decoded. */
+        LOCK_STEP,
+        /** Anything else that was not tested or not decided. */
         SHORTFALL,
-        /** A run of a campaign ended without a verdict. Like all that follow, its reason needs no label. */
+        /** A run of a campaign ended without a verdict. */
         NO_VERDICT,
         /** Other runs on the same machine may have made a run miss a deadline. */
         STARVED,
@@ -39,14 +46,23 @@ public record Problem(Kind kind, String reason, Optional<String> after) {
         NO_CANARY,
         /** A campaign has more inconclusive runs than it tolerates, or a target without any other. */
         INCONCLUSIVE_RUNS,
-        /** A recorded history is missing, or could not be loaded within the time or the memory. */
+        /** A recorded history is missing or has changed, or could not be loaded within the time or the memory. */
         HISTORY,
-        /** A history file is malformed. */
+        /** A history file is malformed or ambiguous, or fits no model. */
         READER;
 
         /** Returns the name in files and messages. */
         public String id() {
-            return name().toLowerCase(Locale.ROOT);
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        /** Returns whether it names the part of a run that went wrong, which the reason then does not. */
+        private boolean isLabel() {
+            return switch (this) {
+                case HARNESS, ENVIRONMENT, ENGINE, STOPPED, RECOVERY, WORKLOAD, STORAGE, CUTOFF, LOCK_STEP -> true;
+                case SHORTFALL, NO_VERDICT, STARVED, LOST_RESULT, NO_CANARY, INCONCLUSIVE_RUNS, HISTORY, READER ->
+                    false;
+            };
         }
     }
 
@@ -60,8 +76,27 @@ public record Problem(Kind kind, String reason, Optional<String> after) {
         return new Problem(Kind.SHORTFALL, reason);
     }
 
-    /** Returns the reason, labeled with its kind. */
+    /**
+     * Returns the problem of a run that an entry in a list of checkers stands for, if any.
+     *
+     * @param before the checkers that precede it
+     */
+    public static Optional<Problem> listedAs(CheckResult entry, List<CheckResult> before) {
+        Optional<String> after = before.reversed().stream().findFirst().map(CheckResult::checker);
+        return Stream.of(Kind.values())
+                .filter(kind -> kind.isLabel() || kind == Kind.SHORTFALL)
+                .map(kind -> new Problem(kind, entry.reason(), after.filter(_ -> kind != Kind.STORAGE)))
+                .filter(problem -> problem.entry().equals(entry))
+                .findFirst();
+    }
+
+    /** Returns its entry in a list of checkers. */
+    public CheckResult entry() {
+        return CheckResult.unknown(kind.id(), reason);
+    }
+
+    /** Returns the reason, labeled with its kind if it needs that. */
     public String describe() {
-        return kind.compareTo(Kind.SHORTFALL) >= 0 ? reason : kind.id() + ": " + reason;
+        return kind.isLabel() ? kind.id() + ": " + reason : reason;
     }
 }

@@ -10,37 +10,31 @@ import java.util.List;
  * Every output starts with its {@link Opening}. Immutable.
  *
  * @param accepted whether it is valid although there are findings
+ * @param withoutBaseline the verdict of a run if its accepted and old failures count
  * @param reason the reason for the verdict, in one line
  * @param assessment the three results of which the verdict is the worst
  * @param findings in the order of {@link Finding#WORST_FIRST}; those of equal rank keep their order
+ * @param scope what was checked, and what was left out
  * @param observed what the verdict rests on, apart from the findings
  * @param attribution what explains the failures of a run; of anything else, only the failures
  */
 public record Result(
         Verdict verdict,
         boolean accepted,
+        Verdict withoutBaseline,
         String reason,
         Assessment assessment,
         List<Finding> findings,
+        Scope scope,
         Observed observed,
         Attribution attribution) {
     public Result {
-        findings = findings.stream().sorted(Finding.WORST_FIRST).toList();
+        findings = List.copyOf(findings);
     }
 
     /** Returns the combined result of the checkers, which ignores the baseline and the reference. */
     public CheckResult checks() {
         return observed.checks();
-    }
-
-    /** Returns the verdict of a run if its accepted and old failures count. */
-    public Verdict withoutBaseline() {
-        return observed.failed() ? Verdict.INVALID : verdict;
-    }
-
-    /** Returns what was checked, and what was left out. */
-    public Scope scope() {
-        return observed.scope();
     }
 
     /** Returns the findings that have an id and a status. Until a baseline is applied, a run's have neither. */

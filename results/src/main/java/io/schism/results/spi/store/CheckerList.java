@@ -49,16 +49,12 @@ public final class CheckerList {
     /** Returns the list. */
     public static List<CheckResult> of(Observed run) {
         return Stream.of(
-                        run.inOrder(CheckerList::entry, checker -> checker),
+                        run.inOrder(Problem::entry, checker -> checker),
                         run.declared().map(declared -> entry(declared, run)).stream(),
                         run.limits().map(CheckerList::entry).stream(),
-                        run.unwritten().map(CheckerList::entry).stream())
+                        run.unwritten().map(Problem::entry).stream())
                 .flatMap(entries -> entries)
                 .toList();
-    }
-
-    private static CheckResult entry(Problem problem) {
-        return CheckResult.unknown(problem.kind().id(), problem.reason());
     }
 
     private static CheckResult entry(Scope declared, Observed run) {
@@ -94,12 +90,12 @@ public final class CheckerList {
     private static StoredScopeItem stored(ScopeItem item) {
         Optional<Omission> omission = item.omission().filter(_ -> item.isGap());
         return new StoredScopeItem(
-                idOf(item.kind()),
+                item.kind().id(),
                 item.id(),
                 item.needed(),
                 item.checked(),
                 item.excused(),
-                omission.map(why -> idOf(why.cause())),
+                omission.map(why -> why.cause().id()),
                 omission.map(Omission::detail));
     }
 
@@ -114,20 +110,12 @@ public final class CheckerList {
         Optional<CheckResult> scope = Optional.empty();
         Optional<MeasuredLimits> limits = Optional.empty();
         for (CheckResult entry : listed) {
-            Optional<Problem.Kind> problem = constant(Problem.Kind.class, entry.checker())
-                    .filter(_ -> entry.equals(CheckResult.unknown(entry.checker(), entry.reason())));
             if (entry.checker().equals(Scope.NAME)) {
                 scope = Optional.of(entry);
             } else if (entry.checker().equals(Assessment.LIMITS)) {
                 limits = Optional.of(limitsIn(entry));
-            } else if (problem.isPresent()) {
-                Optional<String> after = checkers.reversed().stream()
-                        .findFirst()
-                        .map(CheckResult::checker)
-                        .filter(_ -> problem.get() != Problem.Kind.STORAGE);
-                problems.add(new Problem(problem.get(), entry.reason(), after));
             } else {
-                checkers.add(entry);
+                Problem.listedAs(entry, checkers).ifPresentOrElse(problems::add, () -> checkers.add(entry));
             }
         }
         CheckResult composed = checkers.isEmpty() ? Observed.NO_CHECKS : CheckResult.compose("run", checkers);
@@ -145,7 +133,7 @@ public final class CheckerList {
         // An obstacle stands even if only another version knows its kind.
         scope.filter(entry -> entry.verdict() != Verdict.VALID
                         && run.scope().obstacle().isEmpty())
-                .ifPresent(entry -> problems.add(new Problem(Problem.Kind.SHORTFALL, entry.reason())));
+                .ifPresent(entry -> problems.add(Problem.shortfall(entry.reason())));
         return run.withProblems(problems);
     }
 
@@ -167,20 +155,10 @@ public final class CheckerList {
     private static Optional<ScopeItem> read(StoredScopeItem item) {
         Optional<Omission> omission = item.leftOut()
                 .map(cause -> new Omission(
-                        constant(Omission.Cause.class, cause).orElse(Omission.Cause.NOT_REACHED),
+                        StoredFormat.knownConstant(Omission.Cause.class, cause).orElse(Omission.Cause.NOT_REACHED),
                         item.reason().orElse("")));
-        return constant(Kind.class, item.kind())
+        return StoredFormat.knownConstant(Kind.class, item.kind())
                 .map(kind ->
                         new ScopeItem(kind, item.id(), "", item.needed(), item.checked(), item.excused(), omission));
-    }
-
-    private static String idOf(Enum<?> constant) {
-        return StoredFormat.nameOf(constant).replace('_', '-');
-    }
-
-    private static <E extends Enum<E>> Optional<E> constant(Class<E> type, String id) {
-        return Stream.of(type.getEnumConstants())
-                .filter(constant -> idOf(constant).equals(id))
-                .findFirst();
     }
 }

@@ -6,6 +6,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.results.spi.format.StoredCards;
 import io.schism.results.spi.format.StoredFailure;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.result.Attribution;
 import io.schism.results.spi.result.Finding;
@@ -17,7 +18,6 @@ import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Converts the content of {@code verdict.json} and {@code cards.json} to and from its stored records. Stateless. */
@@ -45,10 +45,7 @@ public final class VerdictFormats {
         return new Failure(
                 stored.checker(),
                 Anomaly.of(stored.anomaly()),
-                stored.cause().isEmpty()
-                        ? null
-                        : Cause.Rule.valueOf(
-                                stored.cause().toUpperCase(Locale.ROOT).replace('-', '_')),
+                stored.cause().isEmpty() ? null : StoredFormat.constant(Cause.Rule.class, stored.cause()),
                 stored.bug(),
                 stored.count(),
                 stored.message(),

@@ -14,6 +14,7 @@ import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeText;
+import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CheckerListTest {
     private static final CheckResult FINE = CheckResult.valid("set", "fine");
@@ -78,6 +81,39 @@ class CheckerListTest {
         CheckResult own = CheckResult.of("workload", Verdict.INVALID, "lost", Map.of());
 
         assertThat(read(own).checkers()).containsExactly(own);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scope", "limits", "storage", "harness"})
+    void takesNoCheckerOfAUserForAnEntryOfTheHarness(String name, @TempDir Path path) {
+        RunDirectory directory = new RunDirectory(path);
+        for (Verdict verdict : Verdict.values()) {
+            CheckResult own = CheckResult.of(name, verdict, "mine", Map.of());
+            Observed run = Observed.of(CheckResult.compose("run", List.of(FINE, own)));
+
+            directory.writeVerdict(Results.of(run), List.of());
+
+            Observed read = directory.readObserved().orElseThrow();
+            assertThat(read).isEqualTo(run);
+            assertThat(read.checkers()).map(CheckResult::reason).containsExactly("fine", "mine");
+            assertThat(read.failures()).noneMatch(Failure::exceedsLimit);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cutoff", "lock-step"})
+    void holdsWhatEndedTheChecksAsAProblemAndListsItInItsPlace(String name, @TempDir Path path) {
+        List<CheckResult> parts = List.of(FINE, CheckResult.unknown(name, "ended early"));
+        CheckResult checks = CheckResult.compose("run", parts);
+        RunDirectory directory = new RunDirectory(path);
+        directory.writeVerdict(Results.of(checks), List.of());
+        Observed stored = directory.readObserved().orElseThrow();
+
+        for (Observed run : List.of(Observed.of(checks), stored, stored.withChecks(checks))) {
+            assertThat(run.checkers()).containsExactly(FINE);
+            assertThat(run.problems()).map(Problem::describe).containsExactly(name + ": ended early");
+            assertThat(CheckerList.of(run)).isEqualTo(parts);
+        }
     }
 
     @Test

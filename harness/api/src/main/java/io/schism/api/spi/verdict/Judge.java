@@ -46,7 +46,7 @@ public final class Judge {
 
     private Judge() {}
 
-    /** Judges a run to which no baseline and no reference applies. Each failure is a new finding without an id. */
+    /** Returns the result of a run to which no baseline and no reference applies. Each failure is a new finding without an id. */
     public static Result run(Observed run, TestTarget target) {
         List<Failure> failures = run.failures();
         return run(
@@ -57,15 +57,15 @@ public final class Judge {
                         .toList());
     }
 
-    /** Judges a run whose failures have been grouped into findings. */
+    /** Returns the result of a run whose failures have been grouped into findings. */
     public static Result run(Observed run, Attribution attribution, List<Finding> findings) {
-        List<Finding> ranked = findings.stream().sorted(Finding.WORST_FIRST).toList();
+        List<Finding> ranked = ranked(findings);
         Assessment results = assess(run, ranked, doubt(ranked, run.failedFast()));
         return result(results.verdict(), reason(run, ranked, results), results, ranked, run, attribution);
     }
 
     /**
-     * Judges what has been gathered from many runs, episodes or cases.
+     * Returns the result of what has been gathered from many runs, episodes or cases.
      *
      * @param summary the reason, unless only the scope keeps the result from being valid
      */
@@ -74,7 +74,7 @@ public final class Judge {
         return withScope(assess(observed, findings, Optional.empty()).verdict(), summary, findings, observed, scope);
     }
 
-    /** Judges what has no scope. The reason is the worst rejected finding, or else the first problem, or the default. */
+    /** Returns a result without a scope. Its reason is the worst rejected finding, the first problem, or the default. */
     public static Result of(List<Finding> findings, List<Problem> problems, String ifValid) {
         Optional<String> reason =
                 firstRejected(findings).or(() -> problems.stream().findFirst().map(Problem::reason));
@@ -85,7 +85,7 @@ public final class Judge {
     public record Reasons(String summary, String safety, String limits, String completeness) {}
 
     /**
-     * Judges a campaign. It is accepted only if it has an old finding, and simply valid if all are in the baseline.
+     * Returns a campaign's result: accepted only if it has an old finding, and simply valid if all are in the baseline.
      *
      * @param newHarm whether an old finding counts against it, because no earlier campaign has seen its harm
      */
@@ -99,18 +99,27 @@ public final class Judge {
                 new Assessment.Result(parts.completeness().verdict(), reasons.completeness));
         Verdict verdict = results.verdict();
         boolean accepted = verdict == VALID && findings.stream().anyMatch(finding -> finding.status() == Status.OLD);
-        return new Result(verdict, accepted, reasons.summary, results, findings, whole.observed(), whole.attribution());
+        return new Result(
+                verdict,
+                accepted,
+                verdict,
+                reasons.summary,
+                results,
+                whole.findings(),
+                whole.scope(),
+                whole.observed(),
+                whole.attribution());
     }
 
     /**
-     * Judges advice, whose verdict comes from the user's requirements and not from its findings. The scope can still
-     * make it unknown.
+     * Returns the result of advice, whose verdict comes from the user's requirements and not from its findings. The
+     * scope can still make it unknown.
      */
     public static Result ofAdvice(Verdict verdict, String summary, List<Finding> findings, Scope scope) {
         return withScope(verdict, summary, findings, Observed.of(Observed.NO_CHECKS), scope);
     }
 
-    /** Judges what has neither findings nor a reason of its own, such as a run so far. A failure outranks any doubt. */
+    /** Returns the verdict of what has no findings and no reason, such as a run so far. A failure outranks any doubt. */
     public static Verdict verdict(boolean failed, boolean inDoubt) {
         return failed ? INVALID : inDoubt ? UNKNOWN : VALID;
     }
@@ -124,7 +133,7 @@ public final class Judge {
                 obstacle.isPresent() ? UNKNOWN : verdict,
                 obstacle.orElse(summary),
                 assess(observed, findings, Optional.empty()),
-                findings,
+                ranked(findings),
                 observed,
                 Attribution.of(findings.stream()
                         .flatMap(finding -> finding.failures().stream())
@@ -139,7 +148,9 @@ public final class Judge {
             Observed observed,
             Attribution attribution) {
         boolean accepted = verdict == VALID && !findings.isEmpty();
-        return new Result(verdict, accepted, reason, results, findings, observed, attribution);
+        Verdict withoutBaseline = observed.failed() ? INVALID : verdict;
+        return new Result(
+                verdict, accepted, withoutBaseline, reason, results, findings, observed.scope(), observed, attribution);
     }
 
     private static Assessment assess(Observed run, List<Finding> findings, Optional<String> doubt) {
@@ -191,15 +202,7 @@ public final class Judge {
 
     /** Returns why a run has not tested or decided all that it was to, whatever the status of its failures. */
     public static Optional<String> gap(Observed run) {
-        Stream<Optional<String>> undecided = run.inOrder(
-                problem -> Optional.of(problem.describe()),
-                checker -> Optional.of(checker.checker() + ": " + checker.reason())
-                        .filter(_ -> checker.verdict() == UNKNOWN));
-        return undecided
-                .flatMap(Optional::stream)
-                .findFirst()
-                .or(() -> Optional.of(run.checks().reason())
-                        .filter(_ -> run.checks().verdict() == UNKNOWN))
+        return run.firstUndecided(checker -> checker.checker() + ": " + checker.reason())
                 .or(() -> run.scope().obstacle().map(item -> Scope.NAME + ": " + ScopeText.obstacle(item)))
                 .or(() -> run.unwritten().map(Problem::describe))
                 .or(() -> run.checkers().stream()
@@ -277,10 +280,15 @@ public final class Judge {
         return result.verdict() == VALID ? "" : "; but " + result.reason();
     }
 
+    private static List<Finding> ranked(List<Finding> findings) {
+        return findings.stream().sorted(Finding.WORST_FIRST).toList();
+    }
+
     private static Optional<String> firstRejected(List<Finding> findings) {
-        return first(
-                findings.stream().filter(finding -> !finding.passes()).sorted(Finding.WORST_FIRST),
-                finding -> finding.lead().message());
+        return findings.stream()
+                .filter(finding -> !finding.passes())
+                .min(Finding.WORST_FIRST)
+                .map(finding -> finding.lead().message());
     }
 
     private static Optional<String> first(Stream<Finding> findings, Function<Finding, String> describe) {

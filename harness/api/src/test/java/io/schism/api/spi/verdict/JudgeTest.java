@@ -103,11 +103,11 @@ class JudgeTest {
         assertResult(
                 Judge.run(observed(FINE).withProblems(problems), TARGET), "unknown unknown valid unknown", described);
         assertResult(
-                judge(observed(VIOLATED).withProblems(problems), found(LOST, NEW)),
+                resultOf(observed(VIOLATED).withProblems(problems), found(LOST, NEW)),
                 "invalid invalid valid unknown",
                 VIOLATED.reason());
         assertResult(
-                judge(observed(VIOLATED).withProblems(problems), found(LOST, ACCEPTED)),
+                resultOf(observed(VIOLATED).withProblems(problems), found(LOST, ACCEPTED)),
                 "unknown unknown valid unknown",
                 "the baseline accepts every failure: lost-write (1 violation); but " + described);
     }
@@ -155,7 +155,7 @@ class JudgeTest {
         "NEW, invalid invalid valid valid, Lost write. 2 more, Lost write. 2 more"
     })
     void followsTheStatusOfAViolation(Status status, String verdicts, String reason, String safety) {
-        Result result = judge(observed(VIOLATED), found(LEASE, status));
+        Result result = resultOf(observed(VIOLATED), found(LEASE, status));
 
         assertResult(result, verdicts, reason);
         assertThat(result.assessment().safety().reason()).isEqualTo(safety);
@@ -169,7 +169,7 @@ class JudgeTest {
         "NEW, invalid valid invalid valid"
     })
     void followsTheStatusOfAnExceededLimit(Status status, String verdicts) {
-        assertThat(verdicts(judge(observed(FINE).withLimits(SLOW), found(P99, status))))
+        assertThat(verdicts(resultOf(observed(FINE).withLimits(SLOW), found(P99, status))))
                 .isEqualTo(verdicts);
         assertThat(verdicts(gathered(List.of(), Scope.EMPTY, found(P99, status))))
                 .isEqualTo(verdicts);
@@ -180,16 +180,16 @@ class JudgeTest {
         Observed run = observed(VIOLATED);
 
         assertResult(
-                judge(run, found(LEASE, ACCEPTED), found(LOST, NEW)), "invalid invalid valid valid", "Lost write.");
+                resultOf(run, found(LEASE, ACCEPTED), found(LOST, NEW)), "invalid invalid valid valid", "Lost write.");
         assertResult(
-                judge(run, found(LEASE, UNDECIDED), found(LOST, NEW)),
+                resultOf(run, found(LEASE, UNDECIDED), found(LOST, NEW)),
                 "invalid invalid valid unknown",
                 VIOLATED.reason());
         assertResult(
-                judge(run, found(LOST, UNDECIDED), found(LEASE, NEW)),
+                resultOf(run, found(LOST, UNDECIDED), found(LEASE, NEW)),
                 "invalid invalid valid unknown",
                 "Lease expired.");
-        assertThat(verdicts(judge(run, found(LOST, OLD), found(LEASE, UNDECIDED))))
+        assertThat(verdicts(resultOf(run, found(LOST, OLD), found(LEASE, UNDECIDED))))
                 .isEqualTo("unknown unknown valid unknown");
     }
 
@@ -197,10 +197,11 @@ class JudgeTest {
     void acceptsLimitsAndViolationsSeparately() {
         Observed run = observed(VIOLATED).withLimits(SLOW);
 
-        assertResult(judge(run, found(LOST, ACCEPTED), found(P99, NEW)), "invalid valid invalid valid", "slow");
-        assertResult(judge(run, found(LOST, NEW), found(P99, ACCEPTED)), "invalid invalid valid valid", "Lost write.");
-        assertThat(verdicts(judge(run, found(LOST, ACCEPTED)))).isEqualTo("invalid valid invalid valid");
-        assertThat(verdicts(judge(run, found(P99, ACCEPTED)))).isEqualTo("invalid invalid valid valid");
+        assertResult(resultOf(run, found(LOST, ACCEPTED), found(P99, NEW)), "invalid valid invalid valid", "slow");
+        assertResult(
+                resultOf(run, found(LOST, NEW), found(P99, ACCEPTED)), "invalid invalid valid valid", "Lost write.");
+        assertThat(verdicts(resultOf(run, found(LOST, ACCEPTED)))).isEqualTo("invalid valid invalid valid");
+        assertThat(verdicts(resultOf(run, found(P99, ACCEPTED)))).isEqualTo("invalid invalid valid valid");
     }
 
     @Test
@@ -213,7 +214,7 @@ class JudgeTest {
                 "unknown valid unknown valid",
                 "not measured");
         assertResult(
-                judge(observed(VIOLATED).withLimits(UNMEASURED), found(LOST, ACCEPTED)),
+                resultOf(observed(VIOLATED).withLimits(UNMEASURED), found(LOST, ACCEPTED)),
                 "unknown valid unknown valid",
                 "the baseline accepts every failure: lost-write (1 violation); but not measured");
         assertResult(
@@ -226,8 +227,8 @@ class JudgeTest {
     void isUnknownIfAnAcceptedFailureHasEndedTheRun() {
         Observed stopped = Observed.of(VIOLATED, List.of(), true);
 
-        assertThat(verdicts(judge(stopped, found(LEASE, ACCEPTED)))).isEqualTo("unknown unknown valid unknown");
-        assertThat(verdicts(judge(stopped, found(LEASE, ACCEPTED), found(LOST, NEW))))
+        assertThat(verdicts(resultOf(stopped, found(LEASE, ACCEPTED)))).isEqualTo("unknown unknown valid unknown");
+        assertThat(verdicts(resultOf(stopped, found(LEASE, ACCEPTED), found(LOST, NEW))))
                 .isEqualTo("invalid invalid valid valid");
         assertThat(Judge.doubt(List.of(found(LEASE, OLD)), true)).hasValue(Judge.STOPPED_AT_ACCEPTED);
         assertThat(Judge.doubt(List.of(), true)).isEmpty();
@@ -237,7 +238,7 @@ class JudgeTest {
     void isUnknownIfAcceptedViolationsWereNotExamined() {
         Failure rest = LOST.notExamined(7);
 
-        assertThat(verdicts(judge(observed(VIOLATED), found(LEASE, ACCEPTED), found(rest, ACCEPTED))))
+        assertThat(verdicts(resultOf(observed(VIOLATED), found(LEASE, ACCEPTED), found(rest, ACCEPTED))))
                 .isEqualTo("unknown unknown valid unknown");
         assertThat(Judge.doubt(List.of(found(rest, ACCEPTED)), false).orElseThrow())
                 .startsWith("7 violations could not be compared");
@@ -251,7 +252,7 @@ class JudgeTest {
         assertThat(Judge.doubt(List.of(withConsequences(LOST, ACCEPTED)), false))
                 .hasValue(
                         "the anomalies that followed the accepted lost-write are unchecked, and may hide another bug");
-        assertThat(verdicts(judge(observed(VIOLATED), withConsequences(sampled, OLD))))
+        assertThat(verdicts(resultOf(observed(VIOLATED), withConsequences(sampled, OLD))))
                 .isEqualTo("unknown unknown valid unknown");
         assertThat(Judge.doubt(List.of(withConsequences(LOST, OLD)), false)).isEmpty();
         assertThat(Judge.doubt(List.of(found(sampled, OLD)), false)).isEmpty();
@@ -264,17 +265,17 @@ class JudgeTest {
         Observed run = observed(VIOLATED).withScope(LACKING);
         Finding ofLibrary = found(LOST.withComparison(new ReferenceEvidence.OfLibrary()), OLD);
 
-        assertThat(judge(run, found(LEASE, OLD), ofLibrary).reason())
+        assertThat(resultOf(run, found(LEASE, OLD), ofLibrary).reason())
                 .isEqualTo("Lost write. 2 more; but scope: not checked: fault kill");
-        assertThat(judge(run.withChecks(run.checks().withReason("not checked")), found(LEASE, OLD))
+        assertThat(resultOf(run.withChecks(run.checks().withReason("not checked")), found(LEASE, OLD))
                         .reason())
                 .isEqualTo("not checked");
-        assertThat(judge(run, ofLibrary).reason())
+        assertThat(resultOf(run, ofLibrary).reason())
                 .isEqualTo("only the Raft library failed, not the application; but scope: not checked: fault kill");
     }
 
     @Test
-    void judgesWhatWasGatheredByTheSameRule() {
+    void decidesWhatWasGatheredByTheSameRule() {
         assertResult(gathered(List.of(), Scope.of(KILL)), "valid valid valid valid", "summary");
         assertResult(gathered(STOPPED, LACKING), "unknown unknown valid unknown", "summary");
         assertResult(gathered(List.of(), LACKING), "unknown unknown valid unknown", "not checked: fault kill");
@@ -362,7 +363,7 @@ class JudgeTest {
         return Finding.of("id", TARGET, status, "why", List.of(failure), true);
     }
 
-    private static Result judge(Observed run, Finding... findings) {
+    private static Result resultOf(Observed run, Finding... findings) {
         return Judge.run(run, Attribution.of(run.failures()), List.of(findings));
     }
 

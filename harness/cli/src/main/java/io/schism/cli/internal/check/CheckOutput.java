@@ -66,13 +66,14 @@ interface CheckOutput {
         }
 
         /** Returns what was observed in a file, before any baseline applies. */
-        static Result judge(Path path, Observed observed) {
+        static Result resultOf(Path path, Observed observed) {
             return Judge.run(observed, TestTarget.ofHistory(path.toString()));
         }
 
         /** Returns the result of a file whose history was not read. */
         static Checked withoutHistory(Path path, Observed observed) {
-            return new Checked(path, judge(path, observed), 0, 0, History.of(List.of()), Optional.empty(), List.of());
+            return new Checked(
+                    path, resultOf(path, observed), 0, 0, History.of(List.of()), Optional.empty(), List.of());
         }
 
         Checked with(Result reached, List<String> moreNotes) {

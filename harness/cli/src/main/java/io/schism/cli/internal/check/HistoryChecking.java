@@ -19,11 +19,13 @@ import io.schism.checkers.history.Unmodeled;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,7 @@ final class HistoryChecking {
     private final List<String> notes;
     private CheckerOptions options;
     private @Nullable String name;
+    private Problem.@Nullable Kind obstacle;
     private double millis;
 
     /**
@@ -139,10 +142,13 @@ final class HistoryChecking {
             notes.add("The " + request.wall().ranOutBefore("all work was done"));
         }
         // What a run has recorded beside its history speaks of the whole history.
-        Observed observed = history.truncated() ? Observed.of(result) : source.observed(result);
+        Function<CheckResult, Observed> observe = history.truncated() ? Observed::of : source::observed;
+        Observed observed = obstacle == null || result.verdict() == Verdict.INVALID
+                ? observe.apply(result)
+                : observe.apply(Observed.NO_CHECKS).withFirst(new Problem(obstacle, result.reason()));
         return new CheckOutput.Checked(
                 source.path(),
-                CheckOutput.Checked.judge(source.path(), observed),
+                CheckOutput.Checked.resultOf(source.path(), observed),
                 millis,
                 history.profile().invocations(),
                 recorded.history(),
@@ -221,15 +227,15 @@ final class HistoryChecking {
 
     private CheckResult resultAsRead(Optional<Checker> chosen, boolean keysSplit) {
         if (recorded.ambiguity().isPresent()) {
-            return CheckResult.unknown("reader", recorded.ambiguity().get());
+            return unchecked(Problem.Kind.READER, recorded.ambiguity().get());
         }
         Optional<String> missingKey = keysSplit ? Optional.empty() : IndependentKeys.missingKey(recorded.history());
         if (missingKey.isPresent()) {
-            return CheckResult.unknown("reader", missingKey.get());
+            return unchecked(Problem.Kind.READER, missingKey.get());
         }
         boolean guessed = chosen.isEmpty();
         if (guessed && name == null && !guess()) {
-            return CheckResult.unknown("reader", ModelFit.noModel(history.profile()));
+            return unchecked(Problem.Kind.READER, ModelFit.noModel(history.profile()));
         }
         boolean plain = source instanceof CheckSource.PlainFile;
         if (plain) {
@@ -244,8 +250,8 @@ final class HistoryChecking {
         if (source.isOwnRun()) {
             // Schism records every value.
             return result.verdict() == Verdict.VALID && !recorded.unmodeled().isEmpty()
-                    ? CheckResult.unknown(
-                            "history", recorded.unmodeled().get(0).message() + "; history.jsonl has changed")
+                    ? unchecked(
+                            Problem.Kind.HISTORY, recorded.unmodeled().get(0).message() + "; history.jsonl has changed")
                     : result;
         }
         Vocabulary vocabulary = name != null
@@ -268,6 +274,12 @@ final class HistoryChecking {
             notes.add("Inferred the total from the reads; specify the expected total with --initial");
         }
         return requireModeled(result, vocabulary);
+    }
+
+    /** Records a problem that stands in place of a checker's result. Later steps may still add to its reason. */
+    private CheckResult unchecked(Problem.Kind kind, String reason) {
+        obstacle = kind;
+        return new Problem(kind, reason).entry();
     }
 
     /** Returns whether a violation was complete before any operation with an unknown effect began. */

@@ -90,7 +90,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     public Optional<String> uncheckableReason() {
         String original = run.readObserved()
                 .map(stored -> "; the run itself was "
-                        + CheckOutput.Checked.judge(path, stored).verdict().id() + " (" + stored.describe() + ")")
+                        + CheckOutput.Checked.resultOf(path, stored).verdict().id() + " (" + stored.describe() + ")")
                 .orElseGet(this::describeAnnouncements);
         return run.history().describeMissing().map(missing -> missing + ", so it cannot be checked again" + original);
     }
@@ -260,7 +260,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         List<String> notes = new ArrayList<>();
         Result result = stored.get()
                 .with(checked.result().observed(), CheckerChoice.parts(checker), budget)
-                .judge(baseline, notes::add);
+                .decide(baseline, notes::add);
         result.attribution().label().map(BugLabel::describe).ifPresent(notes::add);
         return checked.with(result, notes);
     }

@@ -186,7 +186,7 @@ public final class TestRun {
             if (!baseline.entries().isEmpty() || configuration().system() instanceof ApplicationProvider) {
                 failFast.reviewWith(violated -> recording
                         .checkSoFar(violated, configuration().system())
-                        .judge(baseline, problem -> {
+                        .decide(baseline, problem -> {
                             throw new IllegalStateException(problem);
                         })
                         .findings());

@@ -90,7 +90,7 @@ public record CheckedRun(
      *
      * @param onProblem receives the reason if the violations cannot be attributed; they then count as new
      */
-    public Result judge(Baseline baseline, Consumer<String> onProblem) {
+    public Result decide(Baseline baseline, Consumer<String> onProblem) {
         ApplicableBugs bugs = ApplicableBugs.NONE;
         Recognition.Recognized recognized;
         try {
@@ -211,8 +211,8 @@ public record CheckedRun(
     }
 
     /**
-     * {@linkplain #judge Judges} the run, and writes its verdict and its report. A violation stands even if no file can be
-     * written; a valid run then becomes unknown.
+     * {@linkplain #decide Decides} the result, and writes the verdict and the report. A violation stands even if no
+     * file can be written; a valid run then becomes unknown.
      *
      * @param progressLog receives one-line progress messages
      */
@@ -222,7 +222,7 @@ public record CheckedRun(
             progressLog.accept("invalid, see " + directory.reportFile() + "; comparing the violations with known bugs");
         }
         List<String> notes = new ArrayList<>(record.notes());
-        Result result = judge(baseline, notes::add);
+        Result result = decide(baseline, notes::add);
 
         result.attribution().label().map(BugLabel::describe).ifPresent(notes::add);
         if (system.orElse(null) instanceof ApplicationProvider user

@@ -28,7 +28,7 @@ class LimitsTest {
 
     @Test
     void passesAtExactlyTheLimits() {
-        Result result = judge(run(2000, 5000, 0.005));
+        Result result = resultOf(run(2000, 5000, 0.005));
 
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
         assertThat(result.observed().failures()).isEmpty();
@@ -36,7 +36,7 @@ class LimitsTest {
 
     @Test
     void reportsEveryExceededLimitWithoutBlamingSafety() {
-        Result result = judge(run(2001, 5001, 0.0123));
+        Result result = resultOf(run(2001, 5001, 0.0123));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason()).endsWith("the error rate outside faults was 1.23 %, over the limit of 0.5 %");
@@ -48,7 +48,7 @@ class LimitsTest {
 
     @Test
     void keepsTheReasonOfAnIncompleteRun() {
-        Result result = judge(run(3000, 0, 0), NOT_RECOVERED);
+        Result result = resultOf(run(3000, 0, 0), NOT_RECOVERED);
 
         assertThat(result.reason()).startsWith("recovery: the cluster did not recover; p99 latency was ");
         assertThat(verdicts(result)).containsExactly("unknown", "invalid", "unknown");
@@ -58,7 +58,7 @@ class LimitsTest {
     void keepsAllThreeResultsApart() {
         CheckResult lost = CheckResult.invalid("set", "Lost write.", Map.of(), List.of());
 
-        Result result = judge(run(3000, 0, 0, lost), NOT_RECOVERED);
+        Result result = resultOf(run(3000, 0, 0, lost), NOT_RECOVERED);
 
         assertThat(result.reason()).isEqualTo("Lost write.");
         assertThat(verdicts(result)).containsExactly("invalid", "invalid", "unknown");
@@ -67,7 +67,7 @@ class LimitsTest {
 
     @Test
     void doesNotBlameTheSystemAfterAHarnessFailure() {
-        Result result = judge(run(3000, 0, 0), new Problem(Problem.Kind.HARNESS, "the proxy died"));
+        Result result = resultOf(run(3000, 0, 0), new Problem(Problem.Kind.HARNESS, "the proxy died"));
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).isEqualTo("harness: the proxy died");
@@ -77,7 +77,7 @@ class LimitsTest {
     void isUnknownIfALimitWasNotMeasured() {
         CheckResult unmeasured = CheckResult.compose("run", List.of(CheckResult.valid("linearizable", "fine")));
 
-        Result result = judge(unmeasured);
+        Result result = resultOf(unmeasured);
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).startsWith("not checked: limit max-p99");
@@ -85,7 +85,7 @@ class LimitsTest {
         assertThat(LIMITS.scope(run(1, 1, 0)).gaps()).isEmpty();
     }
 
-    private static Result judge(CheckResult checks, Problem... problems) {
+    private static Result resultOf(CheckResult checks, Problem... problems) {
         Observed run = Observed.of(checks, List.of(problems), false).withScope(LIMITS.scope(checks));
         return Judge.run(LIMITS.addTo(run), TestTarget.ofHistory("history.jsonl"));
     }

@@ -390,7 +390,7 @@ public final class Exploration {
                 _ -> failure.comparison());
     }
 
-    /** Judges all episodes, of which the run holds only one, and returns that as a part of the run's checks. */
+    /** Returns the result of all episodes, of which the run holds only one, as a part of the run's checks. */
     private CheckResult resultOfAllEpisodes(
             FailureSearch failures, SearchScope scope, Optional<Problem> problem, boolean hasOld) {
         SearchStatistics statistics = failures.statistics();

@@ -268,7 +268,7 @@ final class LockStepRun {
                         List.of(),
                         describe(Optional.of(episode)),
                         Failure::comparison)
-                .judge(target.baseline(), problem -> {});
+                .decide(target.baseline(), problem -> {});
     }
 
     /** Sets the scope with which the run concludes. */

@@ -84,7 +84,7 @@ public final class ScheduleComparison {
         return schedule.shows().filter(ResponseGate::isAboutResponse).isPresent();
     }
 
-    /** Judges the responses in these steps as a search would, but does not shrink them. */
+    /** Checks the responses in these steps as a search would, but does not shrink them. */
     public Result compareResponses(Optional<String> build, Optional<String> reference, Baseline baseline) {
         try (EpisodePool pool = new EpisodePool(system, build, 1);
                 Reference other = new Reference(system, reference, shape.settings(), Map.of())) {

@@ -58,8 +58,8 @@ public record CaseOutcome(
         }
     }
 
-    /** Judges a case by its checks. Only the first violation is a finding, because the others may follow from it. */
-    public static Result judge(LabCase labCase, List<CheckResult> checks) {
+    /** Returns the result of a case's checks. Only the first violation is a finding, as the others may follow from it. */
+    public static Result resultOf(LabCase labCase, List<CheckResult> checks) {
         return Judge.of(
                 checks.stream()
                         .filter(check -> check.verdict() == Verdict.INVALID)
@@ -121,7 +121,7 @@ public record CaseOutcome(
     Optional<CaseOutcome> deferredFailure() {
         return deferred.map(broken -> new CaseOutcome(
                 labCase,
-                judge(labCase, List.of(broken.result())),
+                resultOf(labCase, List.of(broken.result())),
                 deferred,
                 Optional.empty(),
                 untranslated,

@@ -303,11 +303,11 @@ public final class RaftLab {
                 .forEach(parts::add);
         // The first part with the worst verdict gives the reason. A broken rule explains a crash, but not the reverse.
         parts.add(script.verdict() == Verdict.INVALID ? parts.size() : 0, script);
-        Result judged = CaseOutcome.judge(labCase, parts);
+        Result decided = CaseOutcome.resultOf(labCase, parts);
         // The stored run is invalid by any rule, whichever stage it counts in.
         recorded.deferred().forEach(violation -> parts.add(violation.result()));
         CheckResult composed = CheckResult.compose("raft-lab", parts);
-        CheckResult result = composed.verdict() == judged.verdict() ? composed.withReason(judged.reason()) : composed;
+        CheckResult result = composed.verdict() == decided.verdict() ? composed.withReason(decided.reason()) : composed;
         directory.writeInfo(info);
         try (RoleLog roles = RoleLog.create(directory.rolesFile())) {
             recorded.roles()
@@ -338,7 +338,7 @@ public final class RaftLab {
                 .conclude(directory, Baseline.EMPTY, line -> {});
         return new CaseOutcome(
                 labCase,
-                judged,
+                decided,
                 recorded.violations().stream().findFirst(),
                 recorded.deferred().stream().findFirst(),
                 recorded.untranslated(),

@@ -25,7 +25,8 @@ class LabReportTest {
         String reason = "n1 lost an entry";
         CaseOutcome failed = new CaseOutcome(
                 LabCase.SEARCH,
-                CaseOutcome.judge(LabCase.SEARCH, List.of(CheckResult.of("script", Verdict.INVALID, reason, Map.of()))),
+                CaseOutcome.resultOf(
+                        LabCase.SEARCH, List.of(CheckResult.of("script", Verdict.INVALID, reason, Map.of()))),
                 Optional.empty(),
                 Optional.empty(),
                 false,

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The terms under which a campaign and its runs are {@linkplain Judge judged}. Immutable.
+ * The terms under which the {@link Judge} decides a campaign and its runs. Immutable.
  *
  * @param baseline the accepted failures
  * @param today the day with which the expiry dates of the baseline are compared

@@ -68,7 +68,7 @@ public final class ScopeAssembler {
                 Stream.concat(usable.stream().map(target -> target.builds().problem()), Stream.of(missing))
                         .filter(text -> !text.isEmpty())
                         .findFirst(),
-                new Scope(scope.items().stream().map(this::judged).toList()),
+                new Scope(scope.items().stream().map(this::decided).toList()),
                 isShort ? omitted(unmet, scope) : List.of(),
                 CampaignTarget.describeLeftOut(targets),
                 usable.stream()
@@ -152,7 +152,7 @@ public final class ScopeAssembler {
     }
 
     /** A kind of check that broke, or that an earlier campaign had, must be waived. */
-    private ScopeItem judged(ScopeItem item) {
+    private ScopeItem decided(ScopeItem item) {
         if (!item.isRuledOut()) {
             return item;
         }

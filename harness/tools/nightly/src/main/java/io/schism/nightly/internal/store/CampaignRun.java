@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param purpose why the campaign made it
  * @param request what was to be tested
  * @param execution when it ran, and what it exercised
- * @param result its failures, its problems and its scope, as they are judged {@linkplain #resultOf without a baseline}
+ * @param result its failures, its problems and its scope, as they count {@linkplain #resultOf without a baseline}
  */
 public record CampaignRun(
         Purpose purpose, RunRequest request, RunExecution execution, Result result, Explanation explanation) {
@@ -62,8 +62,8 @@ public record CampaignRun(
     private static final Pattern RUN_DIRECTORY = Pattern.compile("(part-\\d+[/\\\\])?runs[/\\\\].+");
 
     /**
-     * Judges a run before any baseline applies, which a merge may replace. Its scope needs nothing, because other runs
-     * can make up for a gap.
+     * Returns a run's result before any baseline applies, which a merge may replace. Its scope needs nothing, because
+     * other runs can make up for a gap.
      */
     public static Result resultOf(String reason, List<Failure> failures, List<Problem> problems, Scope scope) {
         return Judge.of(
