@@ -3,7 +3,6 @@ package io.schism.checkers.history;
 import io.schism.checkers.history.HistoryReader.OperationSource;
 import java.io.IOException;
 import java.io.Reader;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads operations in Jepsen's EDN format: a vector or list of maps, or a sequence of top-level maps. */
@@ -22,11 +21,6 @@ final class EdnSource implements OperationSource {
         this.name = name;
         this.parser = new EdnParser(name, in);
         this.fields = fields;
-    }
-
-    @Override
-    public Optional<String> dropped() {
-        return Optional.empty();
     }
 
     @Override

@@ -249,7 +249,9 @@ public final class HistoryReader {
          * Describes the partially written last line that was dropped, if any. Valid once {@link #next} has returned
          * null.
          */
-        Optional<String> dropped();
+        default Optional<String> dropped() {
+            return Optional.empty();
+        }
 
         /**
          * Adds to {@code assumptions} what the file format implies, such as an initial value, and what this source

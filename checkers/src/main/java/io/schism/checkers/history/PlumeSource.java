@@ -10,7 +10,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -81,11 +80,6 @@ final class PlumeSource implements OperationSource {
     @Override
     public @Nullable Operation next() {
         return operations.hasNext() ? operations.next() : null;
-    }
-
-    @Override
-    public Optional<String> dropped() {
-        return Optional.empty();
     }
 
     @Override

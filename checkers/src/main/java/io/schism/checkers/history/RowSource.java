@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -227,11 +226,6 @@ final class RowSource implements OperationSource {
     @Override
     public @Nullable Operation next() {
         return sorted.hasNext() ? sorted.next() : null;
-    }
-
-    @Override
-    public Optional<String> dropped() {
-        return Optional.empty();
     }
 
     @Override

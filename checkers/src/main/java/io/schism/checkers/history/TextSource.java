@@ -5,7 +5,6 @@ import io.schism.checkers.history.HistoryReader.OperationSource;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +58,6 @@ final class TextSource implements OperationSource {
         this.in = new Lines(name, in);
         this.parser = new EdnParser(name, in);
         this.fields = fields;
-    }
-
-    @Override
-    public Optional<String> dropped() {
-        return Optional.empty();
     }
 
     @Override

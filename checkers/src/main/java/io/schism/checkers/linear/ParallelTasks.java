@@ -27,26 +27,6 @@ final class ParallelTasks {
             workers.add(DaemonThread.start("linearizable-" + i, work));
         }
         work.run();
-        workers.forEach(ParallelTasks::join);
-    }
-
-    /** Waits for a worker. An interrupt is forwarded to the worker to stop it. */
-    private static void join(Thread worker) {
-        boolean interrupted = Thread.currentThread().isInterrupted();
-        if (interrupted) {
-            worker.interrupt();
-        }
-        while (true) {
-            try {
-                worker.join();
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-                worker.interrupt();
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        DaemonThread.joinAll(workers);
     }
 }

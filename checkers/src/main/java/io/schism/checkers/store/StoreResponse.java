@@ -169,10 +169,6 @@ public sealed interface StoreResponse {
      * @param exists whether the store guarantees that the key exists at the revision
      */
     record AcquireResponse(long revision, String key, long created, boolean exists) implements StoreResponse {
-        /** Creates the response of a store that may grant a lock to a client whose key is gone. */
-        public AcquireResponse(long revision, String key, long created) {
-            this(revision, key, created, false);
-        }
 
         @Override
         public Type type() {

@@ -124,7 +124,7 @@ final class EndlessStore {
             call(new Grant(1), new LeaseResponse(revision, ++lease, 1, 0, 1));
             Acquire campaign = new Acquire(true, "election", lease, "v" + index);
             put(campaign.key(), campaign.value(), lease);
-            call(campaign, new AcquireResponse(revision, campaign.key(), revision));
+            call(campaign, new AcquireResponse(revision, campaign.key(), revision, false));
         }
     }
 

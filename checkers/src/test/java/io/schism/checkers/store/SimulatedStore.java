@@ -310,7 +310,7 @@ final class SimulatedStore {
             }
         }
         return first || triggers(Bug.LOCK_FOR_TWO)
-                ? new AcquireResponse(revision, own.key(), own.createRevision())
+                ? new AcquireResponse(revision, own.key(), own.createRevision(), false)
                 : null;
     }
 

@@ -313,29 +313,29 @@ public final class ClusterTest {
 
     /** The outcome of a test. Immutable. */
     public static final class TestResult {
-        private final RunOutcome outcome;
+        private final RunOutcome run;
 
-        TestResult(RunOutcome outcome) {
-            this.outcome = outcome;
+        TestResult(RunOutcome run) {
+            this.run = run;
         }
 
         /** Returns the run directory, which has the history, the node logs and {@code report.html}. */
         public Path directory() {
-            return outcome.directory();
+            return run.directory();
         }
 
         /** Returns the verdict that decides the test. A known bug of an application's Raft library does not count. */
         public Verdict verdict() {
-            return outcome.result().verdict();
+            return run.result().verdict();
         }
 
         /** Returns the combined result of the checkers, including the violations that the verdict accepts. */
         public CheckResult result() {
-            return outcome.combined();
+            return run.combined();
         }
 
         RunRecord record() {
-            return outcome.record();
+            return run.record();
         }
     }
 
@@ -405,7 +405,7 @@ public final class ClusterTest {
     }
 
     static void requireValid(TestResult outcome) {
-        Result result = outcome.outcome.result();
+        Result result = outcome.run.result();
         if (outcome.verdict() != Verdict.VALID) {
             throw new AssertionError(explanation(outcome));
         }
@@ -443,7 +443,7 @@ public final class ClusterTest {
      * report.
      */
     public static String explanation(TestResult outcome) {
-        Result result = outcome.outcome.result();
+        Result result = outcome.run.result();
         String summary = ConsoleSummary.ofFailure(
                 outcome.record(), result, outcome.directory().toAbsolutePath().toString());
         if (result.decided().stream().allMatch(finding -> finding.status() == Status.NEW)) {

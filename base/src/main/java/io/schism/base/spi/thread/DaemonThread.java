@@ -1,6 +1,7 @@
 package io.schism.base.spi.thread;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
@@ -35,5 +36,23 @@ public final class DaemonThread {
                                 CompletableFuture.runAsync(() -> action.accept(element), work -> start(name, work)))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
+    }
+
+    /** Waits until the threads have ended. An interrupt is passed on to all of them, and stays set. */
+    public static void joinAll(List<Thread> threads) {
+        boolean interrupted = false;
+        for (Thread thread : threads) {
+            while (thread.isAlive()) {
+                try {
+                    thread.join();
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                    threads.forEach(Thread::interrupt);
+                }
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -18,6 +18,12 @@ public sealed interface RegisterAction extends Action {
         return state.equals(token);
     }
 
+    @Override
+    default boolean rulesOut(Object token) {
+        Object state = resultingState();
+        return state != null && !has(state, token);
+    }
+
     /** A read that returned the given value, or null if the register was unset. */
     record Read(@Nullable Object value) implements RegisterAction {
         @Override
@@ -28,11 +34,6 @@ public sealed interface RegisterAction extends Action {
         @Override
         public int hashCode() {
             return 3 * Objects.hashCode(value);
-        }
-
-        @Override
-        public boolean rulesOut(Object token) {
-            return !token.equals(Optional.ofNullable(value));
         }
 
         @Override
@@ -66,11 +67,6 @@ public sealed interface RegisterAction extends Action {
         @Override
         public int hashCode() {
             return 3 * Objects.hashCode(value) + 1;
-        }
-
-        @Override
-        public boolean rulesOut(Object token) {
-            return !token.equals(Optional.ofNullable(value));
         }
 
         @Override
@@ -116,11 +112,6 @@ public sealed interface RegisterAction extends Action {
         @Override
         public int hashCode() {
             return 3 * (17 * Objects.hashCode(from) + Objects.hashCode(to)) + 2;
-        }
-
-        @Override
-        public boolean rulesOut(Object token) {
-            return !token.equals(Optional.ofNullable(to));
         }
 
         @Override

@@ -52,30 +52,6 @@ public record ProtocolReport(
 
     private static final int MAX_OCCURRENCES = 32;
 
-    /** Creates the report of a protocol to which any rule may apply. */
-    public ProtocolReport(
-            long messages,
-            long syncs,
-            long elections,
-            long restarts,
-            Map<String, Long> cases,
-            long excused,
-            List<Finding> findings,
-            List<String> syncsNotSeen,
-            List<String> notChecked) {
-        this(
-                messages,
-                syncs,
-                elections,
-                restarts,
-                cases,
-                excused,
-                findings,
-                syncsNotSeen,
-                notChecked,
-                Optional.empty());
-    }
-
     /**
      * The violations of one rule that have the same facts.
      *
@@ -177,7 +153,7 @@ public record ProtocolReport(
 
     /** Returns the report of a run whose protocol cannot be observed. */
     public static ProtocolReport notChecked(String reason) {
-        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(), List.of(reason));
+        return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(), List.of(reason), Optional.empty());
     }
 
     /** Combines the reports of a run's Raft groups. If there are several, each finding and gap names its group. */

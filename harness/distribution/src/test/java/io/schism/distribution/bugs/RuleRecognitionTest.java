@@ -414,7 +414,7 @@ final class RuleRecognitionTest extends RecognitionFixture {
     }
 
     private static ProtocolReport reportOf(Finding... findings) {
-        return new ProtocolReport(9, 9, 1, 0, Map.of(), 0, List.of(findings), List.of(), List.of());
+        return new ProtocolReport(9, 9, 1, 0, Map.of(), 0, List.of(findings), List.of(), List.of(), Optional.empty());
     }
 
     private static Stream<String> excuses(ApplicableBugs bugs, Finding... findings) {

@@ -7,7 +7,6 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
@@ -89,17 +88,9 @@ record ReplaceMember(Node node, Controls controls, MemberReplacement membership)
                 membership,
                 () -> MemberViews.verify(
                         before, membership.views(), members -> members.contains(addedNode) && !members.contains(node)));
-        return new ActiveFault() {
-            @Override
-            public Verification verify() {
-                return oldMember.verify();
-            }
-
-            @Override
-            public void close() {
-                oldMember.close();
-                membership.removeAdded(addedNode);
-            }
-        };
+        return ActiveFault.of(oldMember::verify, () -> {
+            oldMember.close();
+            membership.removeAdded(addedNode);
+        });
     }
 }

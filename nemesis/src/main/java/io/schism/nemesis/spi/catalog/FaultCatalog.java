@@ -42,12 +42,8 @@ public final class FaultCatalog {
     private final List<URL> scenarios;
 
     /** Creates a catalog. The names of the families, and those of the events, must be unique. */
-    public FaultCatalog(List<FaultFamily> families, List<EventSource> eventSources) {
-        this(families, eventSources, List.of());
-    }
-
-    private FaultCatalog(List<FaultFamily> families, List<EventSource> eventSources, List<URL> scenarios) {
-        this.scenarios = scenarios;
+    public FaultCatalog(List<FaultFamily> families, List<EventSource> eventSources, List<URL> scenarios) {
+        this.scenarios = List.copyOf(scenarios);
         this.families = List.copyOf(families);
         this.eventSources = List.copyOf(eventSources);
         Set<String> events = new HashSet<>();

@@ -80,7 +80,8 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
         if (nodes.size() == 1) {
             attempt(nodes.get(0), action, failures);
         } else {
-            join(nodes.stream().map(node -> start(node, action, failures)).toList());
+            DaemonThread.joinAll(
+                    nodes.stream().map(node -> start(node, action, failures)).toList());
         }
         List<FaultException> all = new ArrayList<>(failures.values());
         if (all.isEmpty()) {
@@ -103,23 +104,6 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
             failures.put(node, e);
         } catch (RuntimeException | Error e) {
             failures.put(node, new FaultException(node + ": " + e, e));
-        }
-    }
-
-    private static void join(List<Thread> threads) {
-        boolean interrupted = false;
-        for (Thread thread : threads) {
-            while (thread.isAlive()) {
-                try {
-                    thread.join();
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                    threads.forEach(Thread::interrupt);
-                }
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 }

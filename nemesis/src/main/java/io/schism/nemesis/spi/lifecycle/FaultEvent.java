@@ -7,7 +7,6 @@ import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProbeResults;
 import io.schism.nemesis.plan.PlannedFault;
-import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.spi.run.Nemesis;
 import java.time.Duration;
 import java.util.List;
@@ -57,27 +56,10 @@ public record FaultEvent(
      * The fault was planned. Emitted once per fault: before the run; with {@code --faults targeted}, when the fault
      * is scheduled; and for a fault that was {@linkplain Nemesis#inject injected on request}, when it has ended.
      */
-    public record Planned(
-            Duration at,
-            Duration hold,
-            long seed,
-            Map<String, String> parameters,
-            @Nullable Trigger on,
-            @Nullable Trigger until)
-            implements Details {
+    public record Planned() implements Details {
         @Override
         public String event() {
             return "planned";
-        }
-
-        public Planned(PlannedFault fault) {
-            this(
-                    fault.at(),
-                    fault.hold(),
-                    fault.seed(),
-                    fault.parameters(),
-                    fault.on().orElse(null),
-                    fault.until().orElse(null));
         }
     }
 
@@ -141,10 +123,6 @@ public record FaultEvent(
         @Override
         public String event() {
             return "begun";
-        }
-
-        public Begun(Duration latency, Duration late, Before before, Impact impact) {
-            this(latency, late, before, impact, List.of());
         }
 
         public Begun(Duration latency, Duration late, Before before, Impact impact, List<Node> chosen) {

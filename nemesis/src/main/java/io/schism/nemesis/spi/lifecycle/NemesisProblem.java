@@ -1,5 +1,7 @@
 package io.schism.nemesis.spi.lifecycle;
 
+import java.util.Locale;
+
 /**
  * A nemesis error, which prevents the run from getting the verdict {@code valid}.
  *
@@ -16,28 +18,22 @@ public record NemesisProblem(int fault, Kind kind, String message) implements Fa
     /** The type of error. */
     public enum Kind {
         /** The fault could not be injected. */
-        NOT_INJECTED("not-injected"),
+        NOT_INJECTED,
         /**
          * The injection failed with an effect that cannot be undone. Later anomalies are not attributed to the system
          * under test.
          */
-        PARTIALLY_INJECTED("partially-injected"),
+        PARTIALLY_INJECTED,
         /** The fault was verified at first, but was no longer in effect when it was due to be healed. */
-        NOT_VERIFIED("not-verified"),
+        NOT_VERIFIED,
         /** The fault could not be healed. */
-        NOT_HEALED("not-healed"),
+        NOT_HEALED,
         /** The fault's thread or the nemesis itself failed. */
-        DIED("died");
-
-        private final String id;
-
-        Kind(String id) {
-            this.id = id;
-        }
+        DIED;
 
         /** Returns the stable id used in {@code faults.jsonl}. */
         public String id() {
-            return id;
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 }

@@ -44,15 +44,7 @@ public record FaultDistribution(
         }
     }
 
-    /**
-     * Returns the options for an intensity. The first 3 s and the last 5 s of the run are fault-free, each capped at a
-     * fifth of the run.
-     */
-    public static FaultDistribution of(Intensity intensity, Duration timeLimit) {
-        return of(intensity, timeLimit, 1);
-    }
-
-    /** Like {@link #of(Intensity, Duration)}, with fault-free periods that suit a slower cluster. */
+    /** Returns the distribution of an intensity, with fault-free periods that suit the time scale of the cluster. */
     public static FaultDistribution of(Intensity intensity, Duration timeLimit, int timeScale) {
         Duration fifth = timeLimit.dividedBy(5);
         return new FaultDistribution(

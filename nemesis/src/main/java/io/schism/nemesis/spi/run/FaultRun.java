@@ -161,7 +161,7 @@ final class FaultRun implements Runnable {
 
     /** Records the plan entry that repeats this fault, with the name and the targets that it had. */
     void announceAs(PlannedFault entry) {
-        events.event(entry, name, targets, new FaultEvent.Planned(entry));
+        events.event(entry, name, targets, new FaultEvent.Planned());
     }
 
     /**

@@ -266,7 +266,7 @@ public final class Nemesis implements AutoCloseable {
     }
 
     private void announce(Plan plan) {
-        plan.faults().forEach(fault -> events.event(fault, fault.label(), List.of(), new Planned(fault)));
+        plan.faults().forEach(fault -> events.event(fault, fault.label(), List.of(), new Planned()));
     }
 
     /**

@@ -271,7 +271,7 @@ class FaultCatalogTest {
     void rejectsDuplicateNames() {
         FaultFamily kill = catalog.family("kill");
 
-        assertThatThrownBy(() -> new FaultCatalog(List.of(kill, kill), List.of()))
+        assertThatThrownBy(() -> new FaultCatalog(List.of(kill, kill), List.of(), List.of()))
                 .hasMessage("two fault families have the name kill");
         FaultVariant one = kill.variants().get(0);
         assertThatThrownBy(() -> new FaultFamily("kill", "Kills.", List.of(one, one)))

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PlanGeneratorTest {
-    private static final FaultDistribution MEDIUM = FaultDistribution.of(Intensity.MEDIUM, Duration.ofSeconds(30));
+    private static final FaultDistribution MEDIUM = FaultDistribution.of(Intensity.MEDIUM, Duration.ofSeconds(30), 1);
     private static final AvailableFaults THREE = new AvailableFaults(
             List.of(
                     family("partition", "halves", "leader", "one"),
@@ -47,7 +47,7 @@ class PlanGeneratorTest {
     @Test
     void leavesQuietPeriodsOnlyInLongRuns() {
         Duration quiet = Duration.ofSeconds(30);
-        FaultDistribution hour = FaultDistribution.of(Intensity.HIGH, Duration.ofHours(1));
+        FaultDistribution hour = FaultDistribution.of(Intensity.HIGH, Duration.ofHours(1), 1);
         int periods = 0;
         long healed = 0;
         for (PlannedFault fault : PlanGenerator.plan(THREE, hour, 1, quiet).faults()) {
@@ -70,7 +70,7 @@ class PlanGeneratorTest {
     @EnumSource(Intensity.class)
     void includesEveryFamilyAndStaysWithinRun(Intensity intensity) {
         for (long seed = 0; seed < 200; seed++) {
-            FaultDistribution options = FaultDistribution.of(intensity, Duration.ofSeconds(60));
+            FaultDistribution options = FaultDistribution.of(intensity, Duration.ofSeconds(60), 1);
 
             Plan plan = PlanGenerator.plan(THREE, options, seed, Duration.ZERO);
 
@@ -88,7 +88,7 @@ class PlanGeneratorTest {
     void everySecondFaultOfAFamilyForcesElection() {
         AvailableFaults partitions = new AvailableFaults(
                 List.of(family("partition", "halves", "ring", "one", "bridge", "leader", "star")), List.of());
-        FaultDistribution minute = FaultDistribution.of(Intensity.MEDIUM, Duration.ofSeconds(60));
+        FaultDistribution minute = FaultDistribution.of(Intensity.MEDIUM, Duration.ofSeconds(60), 1);
 
         for (long seed = 0; seed < 50; seed++) {
             List<PlannedFault> faults =
@@ -125,7 +125,7 @@ class PlanGeneratorTest {
 
     @Test
     void faultsOverlapAtHighIntensity() {
-        FaultDistribution options = FaultDistribution.of(Intensity.HIGH, Duration.ofSeconds(30));
+        FaultDistribution options = FaultDistribution.of(Intensity.HIGH, Duration.ofSeconds(30), 1);
 
         List<PlannedFault> faults =
                 PlanGenerator.plan(THREE, options, 9, Duration.ZERO).faults();
@@ -154,7 +154,7 @@ class PlanGeneratorTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 5, 8})
     void shortRunHasAtLeastOneFault(int seconds) {
-        FaultDistribution options = FaultDistribution.of(Intensity.MEDIUM, Duration.ofSeconds(seconds));
+        FaultDistribution options = FaultDistribution.of(Intensity.MEDIUM, Duration.ofSeconds(seconds), 1);
 
         Plan plan = PlanGenerator.plan(THREE, options, 5, Duration.ZERO);
 
@@ -165,7 +165,7 @@ class PlanGeneratorTest {
     @ParameterizedTest
     @ValueSource(ints = {10, 15, 20, 30})
     void shortRunFitsEveryRequestedFamily(int seconds) {
-        FaultDistribution options = FaultDistribution.of(Intensity.MEDIUM, Duration.ofSeconds(seconds))
+        FaultDistribution options = FaultDistribution.of(Intensity.MEDIUM, Duration.ofSeconds(seconds), 1)
                 .withRoomFor(3);
 
         for (long seed = 0; seed < 200; seed++) {

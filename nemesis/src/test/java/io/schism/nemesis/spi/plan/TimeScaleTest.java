@@ -24,7 +24,7 @@ class TimeScaleTest {
         TimeScale scale = TimeScale.of(ofSeconds(10), ofSeconds(300));
 
         FaultDistribution options =
-                FaultDistribution.of(Intensity.MEDIUM, ofSeconds(300)).scaled(scale);
+                FaultDistribution.of(Intensity.MEDIUM, ofSeconds(300), 1).scaled(scale);
 
         assertThat(options.shortestHold()).isEqualTo(ofSeconds(20));
         assertThat(options.interval()).isEqualTo(ofSeconds(50));

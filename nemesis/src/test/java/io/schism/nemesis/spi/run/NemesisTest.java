@@ -192,7 +192,8 @@ class NemesisTest {
         };
         Plan plan = plan(planned(1, "scripted", SHORT), planned(2, "hiding", Duration.ofSeconds(1)));
         // When
-        try (Nemesis nemesis = nemesis(new FaultCatalog(List.of(fault.family(), masking.family()), List.of()))) {
+        try (Nemesis nemesis =
+                nemesis(new FaultCatalog(List.of(fault.family(), masking.family()), List.of(), List.of()))) {
             nemesis.start(plan);
             assertThat(nemesis.await(LONG)).isTrue();
             // Then
@@ -213,7 +214,8 @@ class NemesisTest {
         Plan plan = plan(planned(1, "hiding", SHORT), planned(2, "scripted", SHORT));
         ExtraTurns turns = new ExtraTurns(plan, LONG);
         // When
-        try (Nemesis nemesis = nemesis(new FaultCatalog(List.of(fault.family(), masking.family()), List.of()))) {
+        try (Nemesis nemesis =
+                nemesis(new FaultCatalog(List.of(fault.family(), masking.family()), List.of(), List.of()))) {
             nemesis.start(plan);
             turns.require(nemesis, planned -> planned.fault().equals("hiding"));
             turns.require(nemesis, planned -> planned.fault().equals("scripted"));
@@ -432,7 +434,7 @@ class NemesisTest {
         ScriptedFault wiping = new ScriptedFault("wiping", Impact.dataAtRisk(List.of(cluster.node(1))));
         ScriptedFault damaging = new ScriptedFault("damaging", Impact.dataAtRisk(List.of(cluster.node(2))));
         hang(wiping, release);
-        FaultCatalog destructive = new FaultCatalog(List.of(wiping.family(), damaging.family()), List.of());
+        FaultCatalog destructive = new FaultCatalog(List.of(wiping.family(), damaging.family()), List.of(), List.of());
         try (Nemesis nemesis = nemesis(destructive)) {
             int id = nemesis.inject("wiping", "any", Map.of());
             awaitCondition(() -> kinds(id).contains(NemesisProblem.class));
@@ -743,7 +745,7 @@ class NemesisTest {
     }
 
     private FaultCatalog catalog() {
-        return new FaultCatalog(List.of(fault.family(), other.family()), List.of());
+        return new FaultCatalog(List.of(fault.family(), other.family()), List.of(), List.of());
     }
 
     private Nemesis nemesis(FaultCatalog catalog) {

@@ -123,6 +123,7 @@ class RoleTargetTest {
                         "slow",
                         "Is slow.",
                         FaultVariant.of("Hits %s.").forEach(List.of(Target.LEADER), slowlyPrepared))),
+                List.of(),
                 List.of());
 
         NemesisSummary summary = run(catalog, () -> Optional.of(cluster.node(leader.get())), "slow", "leader");

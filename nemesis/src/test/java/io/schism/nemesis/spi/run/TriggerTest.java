@@ -43,7 +43,7 @@ class TriggerTest {
     private final List<FaultEvent> events = new CopyOnWriteArrayList<>();
     private final long start = System.nanoTime();
     private final Nemesis nemesis = new Nemesis(
-            new FaultCatalog(FaultCatalog.standard().families(), List.of(new AnnouncedFiles())),
+            new FaultCatalog(FaultCatalog.standard().families(), List.of(new AnnouncedFiles()), List.of()),
             cluster.allControls(),
             NemesisOptions.ofDefaults(),
             () -> System.nanoTime() - start,

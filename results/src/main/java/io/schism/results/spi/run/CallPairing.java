@@ -4,10 +4,14 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PendingInvocations;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /** Pairs selected operations of a history into calls; see {@link RecordedCall#of(List, History)}. */
 final class CallPairing {
+    private static final Comparator<Operation> BY_INDEX = Comparator.comparingLong(Operation::index);
+
     private CallPairing() {}
 
     static List<RecordedCall> pair(List<Operation> operations, History history) {
@@ -29,7 +33,7 @@ final class CallPairing {
             open.add(operation);
         }
         open.remaining().forEach(left -> calls.add(complete(left, history)));
-        calls.sort((a, b) -> Long.compare(a.invocation().index(), b.invocation().index()));
+        calls.sort(Comparator.comparing(RecordedCall::invocation, BY_INDEX));
         return calls;
     }
 
@@ -40,27 +44,11 @@ final class CallPairing {
 
     /** Returns the matching invocation or completion, or the operation itself if the history lacks one. */
     private static Operation counterpart(Operation operation, History history) {
-        int offset = offset(operation.index(), history);
+        int offset = Collections.binarySearch(history.operations(), operation, BY_INDEX);
         if (offset < 0 || history.get(offset).process() != operation.process()) {
             return operation;
         }
         int pair = history.pairOf(offset);
         return pair == History.NONE ? operation : history.get(pair);
-    }
-
-    /** Returns the offset of the operation with this index, or -1. Relies on indices increasing along the history. */
-    private static int offset(long index, History history) {
-        int low = 0;
-        int high = history.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            long found = history.get(middle).index();
-            if (found == index) {
-                return middle;
-            }
-            low = found < index ? middle + 1 : low;
-            high = found < index ? high : middle - 1;
-        }
-        return -1;
     }
 }

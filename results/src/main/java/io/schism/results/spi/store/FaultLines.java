@@ -4,6 +4,7 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.history.Effect;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Aborted;
@@ -27,7 +28,7 @@ public final class FaultLines {
 
     /** Returns the line of an event. Its measurements have the types with which they are read back. */
     public static FaultLine of(FaultEvent event) {
-        Optional<Planned> planned = as(event, Planned.class);
+        Optional<PlannedFault> planned = as(event, Planned.class).map(_ -> event.planned());
         Optional<Triggered> triggered = as(event, Triggered.class);
         Optional<Aborted> aborted = as(event, Aborted.class);
         Optional<Begun> begun = as(event, Begun.class);
@@ -44,12 +45,12 @@ public final class FaultLines {
                 event.effects().stream().map(Effect::id).toList(),
                 event.name(),
                 names(event.targets()),
-                nanos(planned.map(Planned::at)),
-                nanos(planned.map(Planned::hold)),
-                planned.map(Planned::seed).orElse(null),
-                planned.map(Planned::parameters).orElse(Map.of()),
-                planned.map(Planned::on).map(Trigger::fields).orElse(Map.of()),
-                planned.map(Planned::until).map(Trigger::fields).orElse(Map.of()),
+                nanos(planned.map(PlannedFault::at)),
+                nanos(planned.map(PlannedFault::hold)),
+                planned.map(PlannedFault::seed).orElse(null),
+                planned.map(PlannedFault::parameters).orElse(Map.of()),
+                planned.flatMap(PlannedFault::on).map(Trigger::fields).orElse(Map.of()),
+                planned.flatMap(PlannedFault::until).map(Trigger::fields).orElse(Map.of()),
                 triggered.map(Triggered::fired).orElse(null),
                 as(event, FaultEvent.Skipped.class)
                         .map(FaultEvent.Skipped::reason)

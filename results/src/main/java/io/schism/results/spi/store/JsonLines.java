@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import shaded.schism.tools.jackson.core.JacksonException;
 
@@ -55,7 +56,7 @@ public final class JsonLines implements Closeable {
         return read(file, format::read, Integer.MAX_VALUE);
     }
 
-    private static <T> List<T> read(Path file, StoredJson.Parser<T> parser, int limit) {
+    private static <T> List<T> read(Path file, Function<String, T> parser, int limit) {
         try (InputStream in = open(file)) {
             return parseLines(file, in, parser, limit);
         } catch (IOException e) {
@@ -70,7 +71,7 @@ public final class JsonLines implements Closeable {
                 : new BufferedInputStream(new FileInputStream(file.toFile()));
     }
 
-    private static <T> List<T> parseLines(Path file, InputStream in, StoredJson.Parser<T> parser, int limit)
+    private static <T> List<T> parseLines(Path file, InputStream in, Function<String, T> parser, int limit)
             throws IOException {
         List<T> records = new ArrayList<>();
         parseLines(file, in, parser, limit, (record, offset) -> records.add(record));
@@ -78,7 +79,7 @@ public final class JsonLines implements Closeable {
     }
 
     private static <T> void parseLines(
-            Path file, InputStream in, StoredJson.Parser<T> parser, int limit, ObjLongConsumer<T> consumer)
+            Path file, InputStream in, Function<String, T> parser, int limit, ObjLongConsumer<T> consumer)
             throws IOException {
         long offset = 0;
         int records = 0;
@@ -117,7 +118,7 @@ public final class JsonLines implements Closeable {
     /** Reads a file of immutable records repeatedly, and parses only the lines that have changed. Thread-safe. */
     public static final class CachingReader<T> {
         private final Path file;
-        private final StoredJson.Parser<T> parser;
+        private final Function<String, T> parser;
         private byte[] parsed = new byte[0];
         private List<T> records = List.of();
         private Map<String, T> byLine = Map.of();
@@ -134,9 +135,9 @@ public final class JsonLines implements Closeable {
                 byte[] content = in.readAllBytes();
                 if (!Arrays.equals(content, parsed)) {
                     Map<String, T> present = new HashMap<>();
-                    StoredJson.Parser<T> reusing = line -> {
+                    Function<String, T> reusing = line -> {
                         T known = byLine.get(line);
-                        T record = known == null ? parser.parse(line) : known;
+                        T record = known == null ? parser.apply(line) : known;
                         present.put(line, record);
                         return record;
                     };
@@ -183,9 +184,9 @@ public final class JsonLines implements Closeable {
         }
     }
 
-    private static <T> T parse(Path file, int number, String line, StoredJson.Parser<T> parser) {
+    private static <T> T parse(Path file, int number, String line, Function<String, T> parser) {
         try {
-            return parser.parse(line);
+            return parser.apply(line);
         } catch (JacksonException | LinkageError e) {
             throw StoredJson.unparsable(
                     file, " is damaged at line " + number + "; restore the file or remove the line", e);

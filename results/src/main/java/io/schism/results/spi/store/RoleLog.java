@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,23 +18,6 @@ import org.jspecify.annotations.Nullable;
  * number of snapshots that each node installed, if the node's log reports it.
  */
 public final class RoleLog implements AutoCloseable {
-    record Line(
-            long time,
-            String node,
-            @Nullable Role role,
-            long term,
-            @Nullable Long snapshots) {}
-
-    static final RunLines<Line> LINES = RunLines.ofRun(RoleLine.FORMAT.as(
-            it -> new Line(
-                    it.time(),
-                    it.node(),
-                    it.role() == null ? null : constant(Role.class, it.role()),
-                    it.term(),
-                    it.snapshots()),
-            it -> new RoleLine(
-                    it.time, null, it.node, it.role == null ? null : nameOf(it.role), it.term, it.snapshots)));
-
     private final JsonLines lines;
 
     private RoleLog(JsonLines lines) {
@@ -47,12 +31,13 @@ public final class RoleLog implements AutoCloseable {
 
     /** Appends a role change whose exact time is known. The role is null if the node stopped reporting one. */
     public void append(String node, long time, @Nullable Role role, long term) {
-        lines.append(LINES.line(new Line(time, node, role, term, null)));
+        lines.append(RoleLine.FORMAT.members(
+                new RoleLine(time, null, node, role == null ? null : nameOf(role), term, null)));
     }
 
     /** Appends the number of snapshots that a node installed during the run. */
     public void snapshots(String node, long time, long installed) {
-        lines.append(LINES.line(new Line(time, node, null, 0, installed)));
+        lines.append(RoleLine.FORMAT.members(new RoleLine(time, null, node, null, 0, installed)));
     }
 
     @Override
@@ -62,17 +47,23 @@ public final class RoleLog implements AutoCloseable {
 
     /** Returns the role changes in chronological order, skipping truncated lines; empty if the file is missing. */
     public static List<RoleChange> read(Path file) {
-        return LINES.read(file).stream()
-                .filter(line -> line.snapshots == null)
-                .map(line -> new RoleChange(line.node, line.time, line.time, line.role, line.term))
+        return JsonLines.read(file, RoleLine.FORMAT.reading(RoleLog::change)).stream()
+                .flatMap(Optional::stream)
                 .sorted(Comparator.comparingLong(RoleChange::time))
                 .toList();
     }
 
+    private static Optional<RoleChange> change(RoleLine line) {
+        Role role = line.role() == null ? null : constant(Role.class, line.role());
+        return line.snapshots() == null
+                ? Optional.of(new RoleChange(line.node(), line.time(), line.time(), role, line.term()))
+                : Optional.empty();
+    }
+
     /** Returns the total number of installed snapshots, or null if it was not recorded. */
     static @Nullable Long snapshots(Path file) {
-        return LINES.read(file).stream()
-                .map(Line::snapshots)
+        return JsonLines.read(file, RoleLine.FORMAT).stream()
+                .map(RoleLine::snapshots)
                 .filter(Objects::nonNull)
                 .reduce(Long::sum)
                 .orElse(null);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.tools.jackson.core.JacksonException;
@@ -107,17 +108,12 @@ public final class StoredJson {
         return readFile(file, format::read);
     }
 
-    /** Turns the text of a file, or of one of its lines, into a value. */
-    interface Parser<T> {
-        T parse(String text);
-    }
-
-    private static <T> Optional<T> readFile(Path file, Parser<T> parser) {
+    private static <T> Optional<T> readFile(Path file, Function<String, T> parser) {
         if (isMissing(file)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(parser.parse(Files.readString(file)));
+            return Optional.of(parser.apply(Files.readString(file)));
         } catch (JacksonException | CharacterCodingException | LinkageError e) {
             throw unparsable(file, " is damaged; restore or remove it", e);
         } catch (IOException e) {
@@ -152,7 +148,7 @@ public final class StoredJson {
     }
 
     /** Returns a parser of texts that must consist of exactly one value. */
-    static <T> Parser<T> parser(Class<T> type) {
+    static <T> Function<String, T> parser(Class<T> type) {
         return text -> {
             T value = MAPPER.readerFor(type)
                     .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

@@ -255,7 +255,16 @@ class ConsoleSummaryTest {
     @Test
     void bannerExcusesAKnownRaftBugOnlyIfNothingElseFailed() {
         CheckResult known = new ProtocolReport(
-                        9, 9, 1, 0, Map.of(), 0, List.of(finding(Optional.of("bug"))), List.of(), List.of())
+                        9,
+                        9,
+                        1,
+                        0,
+                        Map.of(),
+                        0,
+                        List.of(finding(Optional.of("bug"))),
+                        List.of(),
+                        List.of(),
+                        Optional.empty())
                 .result(ProtocolMode.ADVISORY);
         CheckResult lost = CheckResult.invalid("set", "3 was lost", Map.of(), List.of());
 
@@ -283,7 +292,8 @@ class ConsoleSummaryTest {
     }
 
     private static String summaryWith(List<Finding> findings, RunInfo info) {
-        ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), 0, findings, List.of(), List.of());
+        ProtocolReport report =
+                new ProtocolReport(9, 9, 1, 0, Map.of(), 0, findings, List.of(), List.of(), Optional.empty());
         CheckResult result = CheckResult.compose(
                 "run",
                 List.of(CheckResult.of("set", Verdict.VALID, "fine", Map.of()), report.result(ProtocolMode.ADVISORY)));

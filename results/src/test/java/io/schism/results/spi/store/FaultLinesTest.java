@@ -45,7 +45,7 @@ class FaultLinesTest {
         Before before = new Before(Map.of("n2", "running"), probes, "late");
 
         assertLine(
-                new Planned(KILL),
+                new Planned(),
                 "planned",
                 "'at':1500000,'hold':0,'seed':7,'parameters':{'nodes':'n2'},'on':{'event':'role','count':'2'}");
         assertLine(new Triggered(false, "never"), "trigger", "'fired':false,'message':'never'");

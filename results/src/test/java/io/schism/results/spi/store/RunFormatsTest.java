@@ -10,6 +10,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.format.FaultLine;
+import io.schism.results.spi.format.RoleLine;
 import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Failure;
@@ -213,7 +214,7 @@ class RunFormatsTest {
             case "resources.jsonl" -> copy(RunLines.RESOURCES, file, copy);
             case "incidents.jsonl" -> copy(RunLines.INCIDENTS, file, copy);
             case "crash-points.jsonl" -> copy(RunLines.CRASH_POINTS, file, copy);
-            case "roles.jsonl" -> copy(RoleLog.LINES, file, copy);
+            case "roles.jsonl" -> copy(RunLines.ofRun(RoleLine.FORMAT), file, copy);
             // The program reads these lines, but writes events.
             default ->
                 JsonLines.read(file, FaultLine.FORMAT)

@@ -118,18 +118,23 @@ class RunStoreTest {
         List<Node> n4 = List.of(new Node("n4"));
         Impact cut = Impact.cut(n1, Set.of(new Link("n1", "n2")));
         try (JsonLines log = new JsonLines(run.faultsFile())) {
-            log.append(FaultLines.of(new FaultEvent(kill, 0, "kill one", List.of(), new Planned(kill))));
+            log.append(FaultLines.of(new FaultEvent(kill, 0, "kill one", List.of(), new Planned())));
             log.append(FaultLines.of(new FaultEvent(
                     kill,
                     6,
                     "kill n4",
                     n4,
-                    new Begun(Duration.ofNanos(3_500_000), Duration.ZERO, Before.UNKNOWN, Impact.down(n4)))));
+                    new Begun(
+                            Duration.ofNanos(3_500_000), Duration.ZERO, Before.UNKNOWN, Impact.down(n4), List.of()))));
             log.append(FaultLines.of(
                     new FaultEvent(kill, 7, "kill n4", n4, new Evidence(true, "4711 is gone", Map.of("pid", 4711)))));
             log.append(FaultLines.of(new FaultEvent(kill, 16, "kill n4", n4, new Healed(Duration.ZERO, 1))));
             log.append(FaultLines.of(new FaultEvent(
-                    pause, 20, "pause n1", n1, new Begun(Duration.ofMillis(1), Duration.ZERO, Before.UNKNOWN, cut))));
+                    pause,
+                    20,
+                    "pause n1",
+                    n1,
+                    new Begun(Duration.ofMillis(1), Duration.ZERO, Before.UNKNOWN, cut, List.of()))));
             log.append(FaultLines.of(new FaultEvent(
                     pause,
                     30,

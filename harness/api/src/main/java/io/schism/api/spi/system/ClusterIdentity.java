@@ -22,12 +22,7 @@ public interface ClusterIdentity {
      * @param peerPorts the ports that it advertises to its peers
      * @param settings the settings without which a run could not use it, such as the only keys that it grants
      */
-    record Member(String cluster, String id, int clusterSize, Set<Integer> peerPorts, Map<String, String> settings) {
-        /** Describes a server that needs no settings. */
-        public Member(String cluster, String id, int clusterSize, Set<Integer> peerPorts) {
-            this(cluster, id, clusterSize, peerPorts, Map.of());
-        }
-    }
+    record Member(String cluster, String id, int clusterSize, Set<Integer> peerPorts, Map<String, String> settings) {}
 
     /**
      * Asks the server at an address, and changes nothing. Empty if it is not ready, or is not of this system.

@@ -199,7 +199,7 @@ class MissingFaultsTest {
         EventBus events = new EventBus(Duration.ZERO);
         RunProblems problems = new RunProblems(events);
         PlannedFault kill = new PlannedFault(7, Duration.ZERO, Duration.ZERO, "kill", "one", 1, Map.of());
-        events.publish(new FaultChanged(new FaultEvent(kill, 0, "kill n2", List.of(), new FaultEvent.Planned(kill))));
+        events.publish(new FaultChanged(new FaultEvent(kill, 0, "kill n2", List.of(), new FaultEvent.Planned())));
         List<NemesisSummary.Missed> missed = List.of(new NemesisSummary.Missed(kill, "kill n2", false, "no luck"));
         List<NemesisProblem> errors = List.of(new NemesisProblem(7, NemesisProblem.Kind.NOT_INJECTED, "n2 is gone"));
 

@@ -46,6 +46,6 @@ class BypassGuardTest {
         List<Finding> findings = Stream.of(rules)
                 .map(rule -> new Finding(rule, "", List.of(), Optional.empty(), 1, "", List.of(), List.of()))
                 .toList();
-        return new ProtocolReport(100, 0, 1, 0, Map.of(), 0, findings, List.of(), List.of());
+        return new ProtocolReport(100, 0, 1, 0, Map.of(), 0, findings, List.of(), List.of(), Optional.empty());
     }
 }

@@ -61,8 +61,7 @@ class UnsavedWritesTest {
     void acceptsWriteWhenNodeWasAdded() {
         PlannedFault grow = new PlannedFault(2, Duration.ZERO, Duration.ZERO, "membership", "grow", 0, Map.of());
         unsaved.record(
-                new FaultEvent(
-                        grow, List.of(Effect.CHANGES_MEMBERS), 0, "grow", List.of(), new FaultEvent.Planned(grow)),
+                new FaultEvent(grow, List.of(Effect.CHANGES_MEMBERS), 0, "grow", List.of(), new FaultEvent.Planned()),
                 0);
         powerFails(400, NODES, 7);
 

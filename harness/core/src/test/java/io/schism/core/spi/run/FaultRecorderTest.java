@@ -51,7 +51,7 @@ class FaultRecorderTest {
         RunRecord record;
         try (ScriptedRun run = new ScriptedRun(directory, () -> 5_000_000)) {
             Before before = new Before(Map.of("n2", "running"), null, null);
-            Begun begun = new Begun(Duration.ofMillis(3), Duration.ZERO, before, Impact.down(N2));
+            Begun begun = new Begun(Duration.ofMillis(3), Duration.ZERO, before, Impact.down(N2), List.of());
             run.fault(new FaultEvent(KILL, 5_000_000, "kill n2", N2, begun));
             record = run.conclude().record();
         }
@@ -70,7 +70,7 @@ class FaultRecorderTest {
         RunDirectory directory = RunStore.at(runs).create(ScriptedRun.INFO);
         History history;
         try (ScriptedRun run = new ScriptedRun(directory, () -> 0)) {
-            Begun begun = new Begun(Duration.ZERO, Duration.ZERO, Before.UNKNOWN, Impact.down(N2));
+            Begun begun = new Begun(Duration.ZERO, Duration.ZERO, Before.UNKNOWN, Impact.down(N2), List.of());
             run.fault(new FaultEvent(suspend, List.of(Effect.SUSPENDS), 0, "suspend n2", N2, begun));
             history = run.recorder().history();
         }
@@ -84,7 +84,8 @@ class FaultRecorderTest {
     @Test
     void recordsEachLeaderOnceWhileAClockIsSkewed() {
         PlannedFault clock = new PlannedFault(1, Duration.ZERO, Duration.ZERO, "clock", "bump", 9, Map.of());
-        Begun begun = new Begun(Duration.ZERO, Duration.ZERO, new Before(Map.of(), null, null), Impact.on(N2));
+        Begun begun =
+                new Begun(Duration.ZERO, Duration.ZERO, new Before(Map.of(), null, null), Impact.on(N2), List.of());
         History history;
         try (ScriptedRun run = new ScriptedRun(RunStore.at(runs).create(ScriptedRun.INFO), () -> 0)) {
             run.events.publish(status("n1", true, true, 1));
@@ -116,8 +117,8 @@ class FaultRecorderTest {
         RunDirectory directory = RunStore.at(runs).create(ScriptedRun.INFO);
         History history;
         try (ScriptedRun run = new ScriptedRun(directory, () -> 0)) {
-            run.fault(new FaultEvent(KILL, 0, "kill@leader", List.of(), new Planned(KILL)));
-            run.fault(new FaultEvent(PAUSE, 0, "pause@one", List.of(), new Planned(PAUSE)));
+            run.fault(new FaultEvent(KILL, 0, "kill@leader", List.of(), new Planned()));
+            run.fault(new FaultEvent(PAUSE, 0, "pause@one", List.of(), new Planned()));
             run.fault(new FaultEvent(
                     KILL,
                     List.of(Effect.KILLS),
@@ -128,7 +129,8 @@ class FaultRecorderTest {
                             Duration.ofMillis(3),
                             Duration.ZERO,
                             new Before(Map.of("n2", "running"), null, null),
-                            Impact.down(N2))));
+                            Impact.down(N2),
+                            List.of())));
             run.fault(new FaultEvent(
                     KILL,
                     30,

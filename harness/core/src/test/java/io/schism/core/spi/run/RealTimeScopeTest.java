@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RealTimeScopeTest {
     private static final ProtocolReport CHECKED =
-            new ProtocolReport(342, 9, 1, 0, Map.of(), 0, List.of(), List.of(), List.of());
+            new ProtocolReport(342, 9, 1, 0, Map.of(), 0, List.of(), List.of(), List.of(), Optional.empty());
 
     private Optional<String> noDisks = Optional.empty();
     private Optional<String> noMessages = Optional.empty();

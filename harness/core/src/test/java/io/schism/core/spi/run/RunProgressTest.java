@@ -29,11 +29,15 @@ class RunProgressTest {
     @Test
     void listsActiveFaults() {
 
-        events.publish(event(1, "pause n1", new Planned(PlannedFault.DEFAULTS)));
-        events.publish(
-                event(2, "kill n2", new Begun(Duration.ZERO, Duration.ZERO, Before.UNKNOWN, Impact.on(List.of()))));
-        events.publish(
-                event(1, "pause n1", new Begun(Duration.ZERO, Duration.ZERO, Before.UNKNOWN, Impact.on(List.of()))));
+        events.publish(event(1, "pause n1", new Planned()));
+        events.publish(event(
+                2,
+                "kill n2",
+                new Begun(Duration.ZERO, Duration.ZERO, Before.UNKNOWN, Impact.on(List.of()), List.of())));
+        events.publish(event(
+                1,
+                "pause n1",
+                new Begun(Duration.ZERO, Duration.ZERO, Before.UNKNOWN, Impact.on(List.of()), List.of())));
         assertThat(progress.faults()).containsExactly("pause n1", "kill n2");
 
         events.publish(event(2, "kill n2", new Healed(Duration.ZERO, 1)));

@@ -101,7 +101,7 @@ class NodeSelectionTest {
 
     @Test
     void separatesServersThatDeriveTheSameIds() {
-        Member same = new Member("x", "1", 1, Set.of());
+        Member same = new Member("x", "1", 1, Set.of(), Map.of());
 
         assertThatThrownBy(() -> decide(askable(FOUR), identified("a", same), identified("b", same)))
                 .hasMessageContaining("[a] and [b] are separate clusters");
@@ -109,8 +109,8 @@ class NodeSelectionTest {
 
     @Test
     void doesNotTakeProxyForMember() throws IOException {
-        Member same = new Member("x", "1", 1, Set.of(7001));
-        Member ofProxy = new Member("x", "1", 1, Set.of());
+        Member same = new Member("x", "1", 1, Set.of(7001), Map.of());
+        Member ofProxy = new Member("x", "1", 1, Set.of(), Map.of());
 
         assertThat(decide(askable(FOUR), identified("a", ofProxy, "b"), identified("b", same))
                         .ports())
@@ -317,7 +317,7 @@ class NodeSelectionTest {
     }
 
     private static TrialStartResult member(String service, String cluster, int size) {
-        return identified(service, new Member(cluster, service, size, Set.of()));
+        return identified(service, new Member(cluster, service, size, Set.of(), Map.of()));
     }
 
     private static TrialStartResult identified(String service, Member member, String... connectsTo) {
