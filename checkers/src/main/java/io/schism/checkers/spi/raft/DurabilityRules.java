@@ -108,8 +108,10 @@ final class DurabilityRules {
         HardState state = write.state();
         TermState term = state == null ? null : logs.terms.get(state.term());
         Traced vote = term == null ? null : term.votes.get(write.member());
+        // A vote that is erased without a restart breaks the rule too, but keeping it then does not test the rule.
         if (state != null
                 && vote != null
+                && (incarnationOf(vote) < member.incarnation || state.vote().isEmpty())
                 && tally.violated(RaftRule.VOTE_SURVIVES_RESTART, !state.vote().isEmpty())) {
             tally.report(
                     RaftRule.VOTE_SURVIVES_RESTART,

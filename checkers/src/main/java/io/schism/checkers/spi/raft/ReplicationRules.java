@@ -114,6 +114,9 @@ final class ReplicationRules {
         String member = delivered.message().to();
         logs.member(member).received(delivered.message());
         term.offered.merge(member, delivered, Traced::further);
+        if (term.departures.containsKey(member)) {
+            tally.count(RaftRule.NO_ACK_TO_STALE_LEADER);
+        }
         Traced ack = term.acknowledged.get(member);
         if (term.outstanding.merge(member, 1, Integer::sum) == 1 && ack != null) {
             term.settled.put(member, ack);
@@ -155,10 +158,10 @@ final class ReplicationRules {
         }
         TermState.Departure left = term.departures.get(member);
         // A term that is forgotten in a restart has a rule of its own.
-        boolean stale = left != null
+        if (left != null
                 && index > left.index()
-                && MemberState.incarnationOf(left.message()) == MemberState.incarnationOf(sent);
-        if (tally.violated(RaftRule.NO_ACK_TO_STALE_LEADER, !stale) && left != null) {
+                && MemberState.incarnationOf(left.message()) == MemberState.incarnationOf(sent)
+                && tally.violated(RaftRule.NO_ACK_TO_STALE_LEADER, false)) {
             tally.report(
                     RaftRule.NO_ACK_TO_STALE_LEADER,
                     "%s acknowledged entry %s in term %s, although it was in term %s when the entry arrived"

@@ -126,6 +126,11 @@ final class RuleTally {
         return !holds && !suspended;
     }
 
+    /** Counts a case of a rule that a member keeps by doing nothing. */
+    void count(RaftRule rule) {
+        violated(rule, true);
+    }
+
     /** Counts a case that is not reported, because the data may have been durable without a sync, or overwritten. */
     void excuse() {
         excused++;

@@ -187,6 +187,18 @@ final class RaftRulesTest {
         assertThat(control.report().cases().get(rule.id())).isPositive();
     }
 
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ANY, names = ".*(RESTART|STALE|CHANGE|READ).*")
+    void calmTermDoesNotExerciseTheRule(RaftRule rule) {
+        RaftScript calm = new RaftScript()
+                .firstTerm()
+                .replicate("a", "b", 1, entry(1, 2))
+                .commit("a", 1, 2)
+                .write("b", 1, "a", 2);
+
+        assertThat(calm.report().cases().getOrDefault(rule.id(), 0L)).isZero();
+    }
+
     @Test
     void aFormerLeaderMayRelayOnlyAReadIndexThatItRequestedAfterTheRead() {
         relayedRead(true).assertClean();
