@@ -30,6 +30,7 @@ public final class RunIndex {
             Comparator.comparing(Entry::started).thenComparing(Entry::id).reversed();
 
     private final Path root;
+    private final boolean anyDepth;
     private Map<Path, Entry> known = Map.of();
     private List<Entry> sorted = List.of();
 
@@ -73,7 +74,9 @@ public final class RunIndex {
         private @Nullable RunSummary summary;
 
         private Entry(Path root, Path path) {
-            this.id = root.relativize(path).toString().replace('\\', '/');
+            this.id = path.equals(root.resolve("."))
+                    ? "."
+                    : root.relativize(path).toString().replace('\\', '/');
             this.directory = new RunDirectory(path);
             this.infoFile = directory.infoFile();
             this.stamp = Stamp.of(infoFile);
@@ -122,8 +125,10 @@ public final class RunIndex {
         }
     }
 
-    RunIndex(Path root) {
+    /** With {@code anyDepth}, the root and the directories in it may be runs too. */
+    RunIndex(Path root, boolean anyDepth) {
         this.root = root;
+        this.anyDepth = anyDepth;
     }
 
     /**
@@ -138,7 +143,7 @@ public final class RunIndex {
             Entry entry = known.get(path);
             if (entry != null && entry.isCurrent()) {
                 present.put(path, entry);
-            } else if (Files.isDirectory(path, NOFOLLOW_LINKS) && RunStore.isRun(new RunDirectory(path))) {
+            } else if (Files.isDirectory(path, NOFOLLOW_LINKS) && RunStore.isRun(path)) {
                 present.put(path, new Entry(root, path));
                 changed = true;
             }
@@ -151,11 +156,16 @@ public final class RunIndex {
     }
 
     private List<Path> candidates() {
+        if (anyDepth && RunStore.isRun(root)) {
+            return List.of(root.resolve(".")); // the root itself may be a link, such as latest
+        }
         List<Path> candidates = new ArrayList<>();
         Path listed = root;
         try {
             for (Path workload : DirectoryTree.entries(root)) {
-                if (Files.isDirectory(workload, NOFOLLOW_LINKS)) {
+                if (anyDepth && RunStore.isRun(workload)) {
+                    candidates.add(workload);
+                } else if (Files.isDirectory(workload, NOFOLLOW_LINKS)) {
                     listed = workload;
                     try (DirectoryStream<Path> runs = Files.newDirectoryStream(workload)) {
                         runs.forEach(candidates::add);

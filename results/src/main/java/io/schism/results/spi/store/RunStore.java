@@ -133,12 +133,16 @@ public final class RunStore {
 
     /** Returns the directories of all runs, newest first. Links are not followed, so each is listed once. */
     public List<RunDirectory> runs() {
-        return index().runs().stream().map(RunIndex.Entry::directory).toList();
+        return new RunIndex(root, false)
+                .runs().stream().map(RunIndex.Entry::directory).toList();
     }
 
-    /** Returns a new index, which makes repeated listings cheap. */
+    /**
+     * Returns a new index, which makes repeated listings cheap. It also finds the runs if the root is the directory of
+     * one workload or one run.
+     */
     public RunIndex index() {
-        return new RunIndex(root);
+        return new RunIndex(root, true);
     }
 
     /** Returns the run that the {@code latest} link names; empty if there is none or it is outside this store. */
@@ -181,6 +185,11 @@ public final class RunStore {
         }
         throw new RunStoreException(
                 parent + " holds " + MAX_RUNS_PER_SECOND + " runs called " + name + "; wait a second");
+    }
+
+    /** Returns whether a directory holds a run. */
+    public static boolean isRun(Path directory) {
+        return isRun(new RunDirectory(directory));
     }
 
     static boolean isRun(RunDirectory run) {

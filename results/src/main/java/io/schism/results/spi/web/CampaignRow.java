@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -33,7 +32,8 @@ import java.util.stream.StreamSupport;
  * @param page the file name of its page; empty if it has none yet
  * @param label the verdict, or {@code none} if the campaign has not stored one
  * @param targets the systems, with their versions and settings
- * @param counts the number of runs by verdict, without the canary
+ * @param runs the number of runs, without the canary
+ * @param failing the number of those with a failure; only the campaign's page knows whether it is new
  * @param reason the reason for the verdict, or else the distinct anomalies
  */
 record CampaignRow(
@@ -43,7 +43,8 @@ record CampaignRow(
         String verdict,
         String label,
         List<String> targets,
-        List<Count> counts,
+        int runs,
+        long failing,
         String reason) {
     private static final String RUNS = "campaign.jsonl";
     /** How far below the served directory a campaign may lie. A tested system's own files lie deeper. */
@@ -54,9 +55,6 @@ record CampaignRow(
             line -> new Run(
                     line, line.failures().stream().map(VerdictFormats::read).toList()),
             Run::line);
-
-    /** The number of runs with one verdict. */
-    record Count(String verdict, long runs) {}
 
     /** A line of {@code campaign.jsonl}, with its failures. */
     private record Run(CampaignLine line, List<Failure> failures) {}
@@ -130,8 +128,6 @@ record CampaignRow(
                 .map(id -> id.equals("accepted") ? id : summary.verdict())
                 .orElse("none");
         boolean passed = label.equals("accepted") || label.equals("valid");
-        Map<String, Long> counts = runs.stream()
-                .collect(Collectors.groupingBy(run -> status(run.line, passed), TreeMap::new, Collectors.counting()));
         Stream<Harm> harms =
                 runs.stream().flatMap(run -> run.failures().stream()).map(failure -> Harm.of(failure.anomaly()));
         return new CampaignRow(
@@ -145,23 +141,13 @@ record CampaignRow(
                 passed ? Opening.color(Verdict.VALID, harms).id() : summary.verdict(),
                 label,
                 runs.stream().map(run -> run.line.target()).distinct().sorted().toList(),
-                counts.entrySet().stream()
-                        .map(count -> new Count(count.getKey(), count.getValue()))
-                        .toList(),
+                runs.size(),
+                runs.stream().filter(run -> !run.failures().isEmpty()).count(),
                 summary.text("reason")
                         .orElseGet(() -> runs.stream()
                                 .flatMap(run -> run.failures().stream())
                                 .map(Failure::name)
                                 .distinct()
                                 .collect(Collectors.joining(", "))));
-    }
-
-    /** A line has the checkers' verdict, so an invalid run of a campaign that has passed was accepted. */
-    private static String status(CampaignLine run, boolean campaignPassed) {
-        return switch (run.verdict()) {
-            case "failed" -> "unknown";
-            case "invalid" -> campaignPassed ? "accepted" : "invalid";
-            default -> run.verdict();
-        };
     }
 }

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -85,13 +86,16 @@ final class RunFiles {
         }
     }
 
-    /** Returns a file's path below the root, as if the campaign that holds it, if any, were in its usual place. */
+    /** Returns a file's path below the root, as if the campaign or run that holds it were in its usual place. */
     private static Path usualPath(Path root, Path file) {
         Path relative = root.relativize(file);
         Path directory = root;
         for (int depth = 0; depth <= CampaignRow.MAX_DEPTH && depth < relative.getNameCount(); depth++) {
             if (CampaignRow.isCampaign(directory)) {
                 return Path.of("campaigns", "any").resolve(directory.relativize(file));
+            }
+            if (RunStore.isRun(directory)) {
+                return Path.of("any", "any").resolve(directory.relativize(file));
             }
             directory = directory.resolve(relative.getName(depth));
         }

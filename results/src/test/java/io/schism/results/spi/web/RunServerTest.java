@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(30)
@@ -92,12 +93,16 @@ class RunServerTest {
         Files.writeString(directory.resolve("runs/tune/20261205/tune.json"), "{\"verdict\":\"val");
 
         assertThat(get("/"))
-                .contains(">none<", ">1 invalid, 1 valid<", "store 1.2, local, read&#x3D;stale", "replay: stale-read")
+                .contains(
+                        ">none<",
+                        ">2 in all, 1 with failures<",
+                        "store 1.2, local, read&#x3D;stale",
+                        "replay: stale-read")
                 .contains("store 1.2, 3 nodes", "Change to &lt;300 ms/6 s&gt;.", "/runs/tune/20261206/tune.html")
                 .contains(">change<", "no result: still running, or interrupted", "/?all=true")
                 .doesNotContain("the canary", "20261201");
         Files.writeString(campaign.resolve("summary.json"), "{\"verdict\":\"valid\",\"reason\":\"all accepted\"}");
-        assertThat(get("/")).contains("chip unknown\">valid<", ">1 accepted, 1 valid<", "all accepted");
+        assertThat(get("/")).contains("chip unknown\">valid<", "all accepted");
         assertThat(get("/?all=true")).contains("20261201");
         assertThat(get("/runs/tune/20261206/tune.html")).contains("text/html");
 
@@ -109,6 +114,35 @@ class RunServerTest {
                 .doesNotContain(">change<", "all accepted");
         Files.writeString(campaign.resolve("campaign.jsonl"), newer);
         assertThat(get("/")).contains("campaign.jsonl has format version 99");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"health\":{\"status\":\"unhealthy\"},\"reason\":\"Every write fails.\"",
+                "\"title\":\"UNHEALTHY\",\"color\":\"unknown\",\"lead\":\"Every write fails.\",\"reason\":\"Keep it.\""
+            })
+    void listsTheAdviceForAnUnhealthyClusterAsItsPageBegins(String keys) throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("runs/tune/1")).resolve("tune.json"),
+                "{\"verdict\":\"valid\",\"decision\":\"keep\"," + keys + "}");
+
+        assertThat(get("/"))
+                .contains("chip unknown\">unhealthy<", "Every write fails.")
+                .doesNotContain("Keep it.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"register, 20261120T153012Z-42", "register/20261120T153012Z-42, ."})
+    void servesTheDirectoryOfOneWorkloadOrRun(String root, String id) throws IOException {
+        server.close();
+        server = LoopbackServer.ofRuns(RunStore.at(directory.resolve("runs").resolve(root)), 0);
+        Files.writeString(directory.resolve("runs").resolve(ID).resolve("nodes/n1/report.html"), "<h1>n1</h1>");
+        String run = "/runs/" + (id.equals(".") ? "" : id + "/");
+
+        assertThat(get("/")).contains("1 to 1 of 1", "/runs/" + id + "/report.html");
+        assertThat(get(run + "report.html")).contains("text/html");
+        assertThat(get(run + "nodes/n1/report.html")).contains("text/plain");
     }
 
     @Test

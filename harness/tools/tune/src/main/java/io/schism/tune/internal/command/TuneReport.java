@@ -375,6 +375,10 @@ final class TuneReport {
                 "decisionReason",
                 conclusion.decided().map(Advice::reason).map(TuneJson::id).orElse(null));
         data.put("reason", (headline() + " " + String.join(" ", reasons())).strip());
+        Opening opening = opening();
+        data.put("title", opening.title());
+        data.put("color", opening.color().id());
+        data.put("lead", opening.reason());
         data.put(
                 "heartbeatMs", TuneJson.millis(conclusion.evaluation().setting().heartbeat()));
         data.put(

@@ -41,6 +41,8 @@ class TuneCommandTest {
         assertThat(run.exit()).as(run.out()).isZero();
         assertThat(run.out()).startsWith("UNHEALTHY").contains("CHANGE  ");
         assertThat(stored("summary.md")).containsPattern("^## . UNHEALTHY.*\n\n.*every write fails");
+        assertThat(stored("tune.json"))
+                .containsPattern("\"title\":\"UNHEALTHY\",\"color\":\"unknown\",\"lead\":\"[^\"]*every write fails");
         assertThat(stored("junit.xml")).containsPattern("UNHEALTHY\n.*every write fails");
         assertThat(stored("tune.html"))
                 .containsPattern(
