@@ -127,6 +127,15 @@ public final class RunDiagram {
     }
 
     /**
+     * Returns a sentence that names the faults at the {@link #violationTime}, or says that none was active. It is empty
+     * without such a time, and in lock-step, where the steps are the faults.
+     */
+    public String activeFaults() {
+        OptionalLong time = violationTime(run);
+        return time.isEmpty() || run.info().inLockStep() ? "" : ActiveFaults.at(run, time.getAsLong());
+    }
+
+    /**
      * Returns sentences about the first violation that claim no cause: what last happened at the nodes involved, and
      * which requests wrote the values in question. They may contain text from the system under test.
      */

@@ -15,7 +15,11 @@ import java.util.Map;
 final class LogExcerpt {
     private static final int MAX_ENTRIES = 30;
     private static final long BEFORE_MICROS = 10_000_000;
-    private static final long AFTER_MICROS = 500_000;
+
+    /** The many lines of the cluster's start would fill the excerpt, so they count only this shortly before. */
+    private static final long START_MICROS = 1_000_000;
+
+    private static final long AFTER_MICROS = 2_000_000;
 
     private record Message(String node, String template, boolean preferred) {}
 
@@ -32,7 +36,8 @@ final class LogExcerpt {
 
     void offer(String node, LogEntry entry) {
         boolean mentions = terms.stream().anyMatch(entry.text()::contains);
-        if (mentions || (entry.time() >= micros - BEFORE_MICROS && entry.time() <= micros + AFTER_MICROS)) {
+        long before = entry.time() < 0 ? START_MICROS : BEFORE_MICROS;
+        if (mentions || (entry.time() >= micros - before && entry.time() <= micros + AFTER_MICROS)) {
             Message message = new Message(node, entry.template(), mentions || entry.level() == Level.ERROR);
             quotes.merge(
                     message,

@@ -131,7 +131,7 @@ public final class MergedLog {
     }
 
     /**
-     * Returns up to 30 formatted entries that lead up to a time, in order and with their member IDs.
+     * Returns up to 30 formatted entries around a time, in order and with their member IDs.
      *
      * @param nanos nanoseconds since the start of the run
      * @param terms entries that contain one of these are preferred

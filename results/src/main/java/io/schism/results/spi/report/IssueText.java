@@ -69,20 +69,27 @@ final class IssueText {
                 paragraph(escape(diagram.cause()));
             }
         }
+        if (!diagram.activeFaults().isEmpty()) {
+            paragraph(escape(diagram.activeFaults()));
+        }
         diagram.facts().forEach(fact -> paragraph(escape(leaseIds.printedIn(fact))));
     }
 
     private void logs(MergedLog logs) {
         long time = RunDiagram.violationTime(run).orElse(Report.end(run));
         List<String> lines = logs.excerpt(time, leaseIds.spellings());
+        if (logs.empty()) {
+            return;
+        }
+        paragraph("## Node logs");
         if (lines.isEmpty()) {
+            paragraph("The merged log has no line near " + info.timeFormat().moment(time) + ".");
             return;
         }
         List<String> members = logs.nodeByMemberId().entrySet().stream()
                 .map(member -> member.getValue() + " = " + member.getKey())
                 .sorted()
                 .toList();
-        paragraph("## Node logs");
         paragraph(escape("Selected lines around " + info.timeFormat().moment(time) + "."
                 + (members.isEmpty() ? "" : " Member IDs: " + String.join(", ", members) + ".")));
         code("text", paths.removeFrom(String.join("\n", lines)));
