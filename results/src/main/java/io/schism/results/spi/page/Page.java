@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import shaded.schism.com.samskivert.mustache.Mustache;
 import shaded.schism.com.samskivert.mustache.Template;
 
@@ -30,6 +31,7 @@ public final class Page {
     private static final Map<String, Template> COMPILED = new ConcurrentHashMap<>();
 
     private static final String STYLE = readResource("page.css");
+    private static final List<String> SECTIONS = List.of("link.js", "sections.js");
     private static final List<String> CHARTS =
             List.of("cluster.js", "timeline.js", "charts.js", "resources.js", "logs.js", "issue.js");
     private static final List<String> VIEWER =
@@ -77,7 +79,8 @@ public final class Page {
      * @param data the data for the scripts, which is embedded as JSON
      */
     public static String withScripts(String title, String body, String style, List<String> ownScripts, Object data) {
-        List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js"), readResource("cluster.js")));
+        List<String> scripts = new ArrayList<>(List.of(read(D3)));
+        List.of("link.js", "page.js", "cluster.js").forEach(script -> scripts.add(readResource(script)));
         VIEWER.forEach(script -> scripts.add(readResource(script)));
         scripts.addAll(ownScripts);
         return assemble(
@@ -86,6 +89,14 @@ public final class Page {
                 scripts,
                 STYLE + readResource("viewer.css") + style,
                 "; connect-src 'self'");
+    }
+
+    /** Renders a page whose only scripts keep its open sections in the URL. */
+    public static String withSections(String title, String template, Object model) {
+        return assemble(
+                title,
+                fill(template, model),
+                SECTIONS.stream().map(Page::readResource).toList());
     }
 
     /** Renders a page without scripts. */
@@ -116,9 +127,7 @@ public final class Page {
     private static String withData(
             String title, String template, Object model, Object data, List<String> scriptNames, String style) {
         List<String> scripts = new ArrayList<>(List.of(read(D3), readResource("page.js")));
-        for (String script : scriptNames) {
-            scripts.add(readResource(script));
-        }
+        Stream.concat(SECTIONS.stream(), scriptNames.stream()).forEach(script -> scripts.add(readResource(script)));
         return assemble(title, fill(template, model) + dataElement(data), scripts, style, "");
     }
 

@@ -189,7 +189,7 @@ function clusterTimeline(data) {
             .attr('class', 'partitioned')
             .attr('x', from)
             .attr('y', node.top - GAP / 2 + 2)
-            .attr('width', to - from)
+            .attr('width', Math.max(1, to - from))
             .attr('height', node.bottom - node.top),
         );
       nodes.slice(1).forEach((below, i) => {
@@ -329,7 +329,7 @@ function clusterTimeline(data) {
           .join('rect')
           .attr('class', 'count ' + kind)
           .attr('x', slice => x(slice.from))
-          .attr('width', slice => x(slice.to) - x(slice.from) - 0.5)
+          .attr('width', slice => Math.max(0.5, x(slice.to) - x(slice.from) - 0.5))
           .attr('y', slice => slice.node.call + CALLS - height(top(slice)))
           .attr('height', slice => height(slice[kind])),
         label,

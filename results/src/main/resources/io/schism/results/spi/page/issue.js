@@ -8,7 +8,7 @@ document.querySelectorAll('[data-copy]').forEach((/** @type {HTMLElement} */ but
       await navigator.clipboard.writeText(text.value);
       status.textContent = 'Copied as Markdown.';
     } catch {
-      page.unfold(text);
+      unfold(text);
       text.focus();
       text.select();
       status.textContent = 'Copy the selected text.';

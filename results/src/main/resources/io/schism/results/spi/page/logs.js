@@ -95,12 +95,19 @@
     return unfolded.filter(row => !hidden.has(row));
   }
 
+  /** Returns what to look for. Either spelling of a lease finds both, and the lines have names for member IDs. */
+  function spellingsOf(text) {
+    const lease = page.data.leaseIds.map(id => [id.recorded, id.printed]).find(both => both.includes(text)),
+      named = Object.entries(data.members).reduce(
+        (phrase, [id, node]) => phrase.replaceAll(id.toLowerCase(), node.toLowerCase()),
+        text,
+      );
+    return lease ?? [text, named];
+  }
+
   function filter() {
-    const text = search.value.toLowerCase();
-    // Either spelling of an ID finds both.
-    const terms = page.data.leaseIds.map(id => [id.recorded, id.printed]).find(both => both.includes(text.trim())) || [
-      text,
-    ];
+    const text = search.value.trim().toLowerCase();
+    const terms = spellingsOf(text);
     rows = all.filter(
       row =>
         !row.path ||
@@ -217,10 +224,8 @@
   function choose(index) {
     goTo(Math.max(0, Math.min(rows.length - 1, index)), false);
     if (current) {
-      page.axis.mark(current.time);
-      if (current.path) {
-        history.replaceState(null, '', '#' + new URLSearchParams({ log: current.path + ':' + current.line }));
-      }
+      page.axis.select(current.time, '', list);
+      updateLink({ log: current.path ? current.path + ':' + current.line : null, at: 'logs' });
     }
   }
 
@@ -283,10 +288,14 @@
   const section = root.closest('details');
   section.addEventListener('toggle', () => section.open && refilter());
   page.axis.onSelect((time, label, source) => {
+    if (source === list) {
+      return;
+    }
     // The viewer stays in view. From elsewhere, jump to the log and offer the way back.
     const jumps = source && !source.closest('#viewer');
     section.open ||= !!jumps;
     showTime(time, label);
+    updateLink({ log: null, at: jumps ? 'logs' : null });
     if (jumps) {
       origin = { element: source, top: scrollY };
       back.hidden = false;
@@ -311,18 +320,20 @@
     goTo(start >= 0 ? start : d3.bisector(row => row.time).center(rows, 0), true);
   }
 
-  /** Goes to the line that the URL names, which a fold of repeats might hide. */
-  function followLink() {
-    const name = new URLSearchParams(location.hash.slice(1)).get('log'),
+  // Go to the line that the URL names, which a fold of repeats might hide, or else to its time.
+  onLink(() => {
+    const name = linkParameters().get('log'),
       linked = lines.find(row => row.path + ':' + row.line === name);
     if (linked) {
       folding.checked &&= rows.includes(linked);
       current = linked;
-      page.unfold(root);
+      if (!linkParameters().has('at')) {
+        unfold(root);
+      }
       refilter();
       page.axis.mark(linked.time);
+    } else if (!Number.isNaN(linkedTime())) {
+      showTime(linkedTime());
     }
-  }
-  addEventListener('hashchange', followLink);
-  followLink();
+  });
 })();

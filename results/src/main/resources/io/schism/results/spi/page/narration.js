@@ -118,6 +118,19 @@ function describeTransfer({ events, flights, lockStep }, index) {
   return [type.startsWith('heartbeat') ? 'heartbeat' : 'message', plain, details];
 }
 
+/** Returns [sentence, details] for a checker's violation. Checkers write English, so the calls tell it in Chinese. */
+function describeViolation(calls, { text, details }) {
+  const MAX_CALLS = 3,
+    offending = calls.find(call => call.offending),
+    nameOf = call => `${call.node}：${call.label}`,
+    others = calls.filter(call => call.evidence).slice(-MAX_CALLS);
+  const explanation = offending
+    ? `正确的系统不会给出“${nameOf(offending)}”这个响应。` +
+      (others.length ? `它与这些请求矛盾：${others.map(nameOf).join('；')}。` : '')
+    : '系统违反了一条规则。';
+  return page.inLanguage([text, details], [explanation, '检查器的原文：' + text]);
+}
+
 /** Returns [topic, sentence, details] for an event itself. */
 function describeEvent(run, index) {
   const { event, member, message, state, fault, call, note, role, term, resigns } = run.events[index];
@@ -130,6 +143,9 @@ function describeEvent(run, index) {
       FAULT_STEPS.includes(kind) ? 'fault' : 'input',
       hasText('step.' + kind) ? t('step.' + kind, ...words) : note.text,
     ];
+  }
+  if (event === 'violation' && !note.translated) {
+    return [event, ...describeViolation(run.calls, note)];
   }
   if (note) {
     return [event === 'violation' ? event : 'note', [note.node, note.text].filter(Boolean).join(' '), note.details];

@@ -87,14 +87,15 @@ const page = (() => {
       .tickFormat(nanos => +(nanos / size).toFixed(6) + ' ' + unit);
   }
 
-  /** Draws now and again whenever the width changes. */
+  /** Draws now and again whenever the width changes. A drawing is never narrower than its margins and labels. */
   function responsive(element, draw) {
+    const MIN_WIDTH = 200;
     let width = 0;
     const redraw = () => {
       const newWidth = Math.floor(element.clientWidth);
       if (newWidth > 0 && newWidth !== width) {
         width = newWidth;
-        draw(newWidth);
+        draw(Math.max(MIN_WIDTH, newWidth));
       }
     };
     new ResizeObserver(redraw).observe(element);
@@ -159,7 +160,7 @@ const page = (() => {
       markListeners.forEach(listener => listener());
     }
 
-    /** Marks a time and moves the node logs to it. The label and the element that was selected are optional. */
+    /** Marks a time, and moves the viewer and the node logs to it. The label and the element that was selected are optional. */
     function select(nanos, label, source) {
       if (selectListeners.length) {
         mark(nanos);
@@ -377,37 +378,12 @@ const page = (() => {
       ),
     );
 
-  /** Opens every collapsed section around an element, and scrolls to it. */
-  function unfold(element) {
-    for (let fold = element.closest('details'); fold; fold = fold.parentElement.closest('details')) {
-      fold.open = true;
-    }
-    element.scrollIntoView();
-  }
-
-  // The browser scrolls to a linked section while it is still collapsed, and the page may then be too short.
-  function reveal() {
-    const target = document.getElementById(location.hash.slice(1));
-    if (target) {
-      unfold(target);
-    }
-  }
-  addEventListener('hashchange', reveal);
-  reveal();
-
-  // Printing clips wide diagrams, so expand the tables that hold the same data.
-  addEventListener('beforeprint', () =>
-    document.querySelectorAll('details').forEach(details => {
-      details.open = true;
-    }),
-  );
   document.addEventListener('keydown', event => event.key === 'Escape' && hide());
   document.addEventListener('scroll', hide, { passive: true, capture: true });
   return {
     data,
     inLanguage,
     OUTCOMES,
-    unfold,
     show,
     hide,
     addTooltip,

@@ -28,6 +28,7 @@ function withRemarks(notes, { remarks, breaches }) {
         kind: breach ? 'violation' : 'remark',
         text: text ?? details,
         details: text && details,
+        translated: true,
       };
     }),
   ];
@@ -49,6 +50,7 @@ function callsOf({ timeline, lockStep }) {
       label: translateCall(label),
       reads: /\bread\b/.test(label),
       written: label.match(/\bwrite (\d+)$/)?.[1],
+      evidence: part === 1,
       offending: part === 2,
       notable: part > 0 || timeline.calls.length <= FEW,
     };

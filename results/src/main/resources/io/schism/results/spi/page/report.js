@@ -3,7 +3,9 @@
   'use strict';
   const view = viewer($('viewer'));
   view.open({ ...page.data.recording, application: page.data.application });
-  const followLink = () => view.followLink() && $('viewer').scrollIntoView({ block: 'center' });
-  addEventListener('hashchange', followLink);
-  followLink();
+  onLink(() => {
+    if (view.followLink() && !linkParameters().has('at')) {
+      $('viewer').scrollIntoView({ block: 'center' });
+    }
+  });
 })();

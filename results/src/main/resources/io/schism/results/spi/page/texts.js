@@ -169,6 +169,7 @@ const TEXTS = {
   'viewer.everything': ['All events', '所有事件'],
   'viewer.lecture': ['Lecture', '授课模式'],
   'viewer.event': ['event {0}', '事件 {0}'],
+  'viewer.earlier': ['Last event, at {0}', '上一个事件，发生于 {0}'],
   'viewer.step': ['step {0}', '第 {0} 步'],
 };
 

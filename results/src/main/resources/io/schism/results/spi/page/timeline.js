@@ -200,7 +200,7 @@
           g.append('rect')
             .attr('x', from)
             .attr('y', y)
-            .attr('width', to - from)
+            .attr('width', Math.max(3, to - from))
             .attr('height', BAR);
           // A label before its bar could be scrolled out of view, or be taken for that of the previous bar.
           const font = offending || bar.marked ? 'bold 12px' : '12px',

@@ -1,18 +1,6 @@
 // The viewer of the report, the live page and the lessons: one cursor over messages, requests, logs and the timeline.
 'use strict';
 
-/** Returns the parameters in the fragment of the page's URL. */
-const linkParameters = () => new URLSearchParams(location.hash.slice(1));
-
-/** Changes parameters in the fragment of the page's URL. null removes one, and an empty string makes it a flag. */
-function updateLink(changes) {
-  const parameters = new URLSearchParams(/=|lecture/.test(location.hash) ? linkParameters() : '');
-  Object.entries(changes).forEach(([name, value]) =>
-    value === null ? parameters.delete(name) : parameters.set(name, value),
-  );
-  history.replaceState(null, '', '#' + String(parameters).replace(/=(?=&|$)/g, ''));
-}
-
 /**
  * Creates the viewer in an element. A page has one.
  *
@@ -22,8 +10,8 @@ function updateLink(changes) {
  * @param {Function} [options.onPacket] called with a packet that was chosen; by default, the viewer goes to its message
  * @param {Function} [options.onMove] called after the cursor has moved
  * @param {Function} [options.onDraw] called with each frame before it is drawn
- * @param {Function} [options.onTurn] called when a lecturer steps back (-1) or on (1), and with whether the cursor is at
- *   the last stop; returns true to keep the cursor where it is
+ * @param {Function} [options.onLecture] called after the user has started or left a lecture
+ * @param {Function} [options.onTurn] makes a lecture a deck of slides; called with the number of slides to go on by
  * @param {Function} [options.adjust] returns the frame to draw in place of a recorded one
  * @param {boolean} [options.ownsKeys] whether Home and End move the cursor even while the focus is elsewhere
  * @param {Function} [options.fetchLatest] resolves to the recording of a live cluster, when the user rewinds
@@ -35,6 +23,7 @@ function viewer(
     onPacket,
     onMove = () => {},
     onDraw,
+    onLecture,
     onTurn,
     adjust = frame => frame,
     fetchLatest,
@@ -44,18 +33,21 @@ function viewer(
   const STEP_MILLIS = 1100,
     MAX_NODES = 9,
     LIVE = 1000;
+  /** The times of calls are rounded to microseconds. */
+  const ROUNDING_NANOS = 1e3;
   /** The decoded recording, or null while the viewer shows a live cluster. */
   let run = null,
     stops = [],
     position = 0,
     timer = null,
     loading = null;
+  /** The time that the user has selected, if it lies between the stop at the cursor and the next. */
+  let between = null;
   /** What the page has passed to showLive, and what the user has selected. */
   let live = null,
     selected = [];
   let drawTimeline = null,
-    shownTimeline = null,
-    announcing = false;
+    shownTimeline = null;
 
   /** Returns a listener that first leaves the live position, and then acts. */
   const rewinding = action => async () => {
@@ -70,16 +62,21 @@ function viewer(
       action();
     }
   };
-  const turn = direction =>
-    rewinding(() => (inLecture() && onTurn?.(direction, position === stops.length - 1)) || seek(position + direction));
+  const inDeck = () => inLecture() && !!onTurn;
+  const turn = count => rewinding(() => (inDeck() ? onTurn(count) : seek(position + count)));
+  // The slides of a deck are its highlights, so these keys lead through the steps between them.
   const actions = {
-    first: rewinding(() => seek(0)),
+    first: turn(-Infinity),
     back: turn(-1),
     play: rewinding(() => (timer ? seek(position) : play())),
     forward: turn(1),
-    highlight: rewinding(() => seek(highlights().find(stop => stop > position) ?? Infinity)),
-    previousHighlight: rewinding(() => seek(highlights().findLast(stop => stop < position) ?? 0)),
-    last: rewinding(() => seek(Infinity)),
+    highlight: rewinding(() =>
+      seek(inDeck() ? position + 1 : (highlights().find(stop => stop > position) ?? Infinity)),
+    ),
+    previousHighlight: rewinding(() =>
+      seek(inDeck() ? position - 1 : (highlights().findLast(stop => stop < position) ?? 0)),
+    ),
+    last: turn(Infinity),
   };
   const control = (id, symbol) =>
     button(id, symbol, actions[id], { title: t('viewer.' + id), 'aria-label': t('viewer.' + id) });
@@ -114,10 +111,10 @@ function viewer(
       h(
         'label',
         { class: 'check' },
-        h('input', { id: 'everything', type: 'checkbox', onchange: () => run && filter(now().time) }),
+        h('input', { id: 'everything', type: 'checkbox', onchange: () => run && filter(between ?? now().time, true) }),
         t('viewer.everything'),
       ),
-      button('lecture', t('viewer.lecture'), () => setLecture(!inLecture())),
+      button('lecture', t('viewer.lecture'), () => chooseLecture(!inLecture())),
     ),
     h(
       'section',
@@ -161,14 +158,18 @@ function viewer(
   }
 
   /** Applies the filter, and moves to the last stop up to a time. */
-  function filter(time) {
+  function filter(time, selects = false) {
     stops = $input('everything').checked ? d3.range(run.events.length) : notableStops(run, run.events);
-    move(stops.findLastIndex(index => run.events[index].time <= time));
+    move(lastStopUpTo(time), selects ? time : undefined);
   }
 
-  function move(wanted) {
+  const lastStopUpTo = time => stops.findLastIndex(index => run.events[index].time <= time);
+
+  /** Moves the cursor to a stop. In real time, the charts mark the selected time after it, if there is one. */
+  function move(wanted, selectedTime = 0) {
     position = Math.max(0, Math.min(stops.length - 1, wanted));
-    const { time } = now(),
+    between = !run.lockStep && selectedTime > now().time + ROUNDING_NANOS ? selectedTime : null;
+    const time = between ?? now().time,
       [from, to] = page.axis.domain;
     if (time < from || time > to) {
       page.axis.set([time - (to - from) / 2, time + (to - from) / 2]);
@@ -189,12 +190,15 @@ function viewer(
       pause();
     }
     move(wanted);
-    const { time } = now(),
+    linkMoment();
+    updateLink({ at: null });
+    page.axis.select(now().time, '', element);
+  }
+
+  function linkMoment() {
+    const time = between ?? now().time,
       endsStep = run.lockStep && stepAt(run.events[stops[position] + 1]?.time) !== stepAt(time);
     updateLink({ t: endsStep ? null : (time / 1e9).toFixed(9), step: endsStep ? stepAt(time) : null });
-    announcing = true;
-    page.axis.select(time);
-    announcing = false;
   }
 
   /** Plays at a constant pace, because most gaps between events are too short to see. */
@@ -210,11 +214,16 @@ function viewer(
       seek(sent === undefined ? position : d3.bisectLeft(stops, sent));
     })();
 
-  function setLecture(on) {
+  function showLecture(on) {
     element.classList.toggle('lecture', on);
     $('lecture').setAttribute('aria-pressed', String(on));
-    updateLink({ lecture: on ? '' : null });
     draw();
+  }
+
+  function chooseLecture(on) {
+    updateLink({ lecture: on ? '' : null });
+    showLecture(on);
+    onLecture?.();
   }
 
   function showTimeline(timeline) {
@@ -275,11 +284,16 @@ function viewer(
       { time } = now();
     const clock = run.moments?.at(-1).clock ? ' · ' + formatSeconds(run.moments[stepAt(time)].clock) : '';
     // A trace need not have times, and those of the startup are not known.
-    const untimed = time < 1e6 && now().members && t('viewer.event', last + 1);
+    const untimed = (between ?? time) < 1e6 && now().members && t('viewer.event', last + 1);
+    const sentence = narrate(run, first, last),
+      earlier = between !== null && page.formatTime(between) !== page.formatTime(time);
+    if (earlier) {
+      sentence.details = present([t('viewer.earlier', page.formatTime(time)), sentence.details]).join(' · ');
+    }
     return {
       frame: adjust(frameAt(run, first, last, $input('everything').checked)),
-      sentence: narrate(run, first, last),
-      moment: run.lockStep ? t('viewer.step', stepAt(time)) + clock : untimed || page.formatTime(time),
+      sentence,
+      moment: run.lockStep ? t('viewer.step', stepAt(time)) + clock : untimed || page.formatTime(between ?? time),
       names: run.names,
     };
   }
@@ -323,22 +337,16 @@ function viewer(
   /** Goes to the moment that the URL names, if it names one, and returns whether it does. */
   function followLink() {
     const link = linkParameters();
-    const time = link.has('step')
-      ? (+link.get('step') + 1) * STEP_NANOS - 1
-      : Math.round(parseFloat(link.get('t')) * 1e9);
+    const time = link.has('step') ? (+link.get('step') + 1) * STEP_NANOS - 1 : linkedTime();
     if (link.has('lecture') !== inLecture()) {
-      setLecture(link.has('lecture'));
+      showLecture(link.has('lecture'));
     }
     if (time >= 0) {
       rewinding(() => {
         const exact = run.events.findIndex(event => event.time === time);
         $input('everything').checked ||= link.has('t') && exact >= 0 && !stops.includes(exact);
-        filter(time);
+        filter(time, true);
       })();
-      // The logs and the charts follow.
-      announcing = true;
-      page.axis.select(time);
-      announcing = false;
     }
     return time >= 0;
   }
@@ -372,13 +380,11 @@ function viewer(
     draw();
   }
 
-  // The times of calls are rounded to microseconds.
-  page.axis.onSelect(time => {
-    if (!announcing) {
+  page.axis.onSelect((time, label, source) => {
+    if (source !== element) {
       rewinding(() => {
-        const stop = stops.findLastIndex(index => run.events[index].time <= time + 1e3);
-        move(stop);
-        updateLink({ t: (now().time / 1e9).toFixed(9), step: null });
+        move(lastStopUpTo(time + ROUNDING_NANOS), time);
+        linkMoment();
       })();
     }
   });
@@ -399,7 +405,7 @@ function viewer(
           PageDown: actions.forward,
           ArrowUp: actions.back,
           ArrowDown: actions.forward,
-          Escape: () => setLecture(false),
+          Escape: () => chooseLecture(false),
         }),
       }[event.key];
       const inView = box.bottom > 0 && box.top < innerHeight && (inside || !target.closest('.timed, .scroll, .paper'));
@@ -416,6 +422,6 @@ function viewer(
   /** Returns the time at the cursor, or null at the live position. */
   const time = () => (run ? now().time : null);
   /** Moves to the last stop up to a time, as the user would. */
-  const goTo = target => seek(stops.findLastIndex(index => run.events[index].time <= target));
-  return { open, close, goTo, showLive, select, followLink, time, inLecture };
+  const goTo = target => seek(lastStopUpTo(target));
+  return { open, close, goTo, showLive, select, followLink, time };
 }

@@ -29,6 +29,7 @@ import shaded.schism.tools.jackson.databind.ObjectMapper;
 /** A headless Chromium driven through the DevTools protocol. Not thread-safe. */
 final class Browser implements AutoCloseable, WebSocket.Listener {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final int SHIFT = 8;
     private static final ObjectMapper JSON = Json.plainMapper();
 
     private final Path profile;
@@ -227,8 +228,17 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /** Presses a key that types nothing, such as {@code ArrowRight}. */
     void press(String key) {
+        press(key, 0);
+    }
+
+    /** Like {@link #press}, while Shift is held. */
+    void pressWithShift(String key) {
+        press(key, SHIFT);
+    }
+
+    private void press(String key, int modifiers) {
         for (String type : List.of("keyDown", "keyUp")) {
-            call("Input.dispatchKeyEvent", Map.of("type", type, "key", key));
+            call("Input.dispatchKeyEvent", Map.of("type", type, "key", key, "modifiers", modifiers));
         }
     }
 

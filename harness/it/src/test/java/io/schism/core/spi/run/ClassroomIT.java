@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.learn.internal.lessons.Lesson;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.LessonSite;
 import io.schism.learn.internal.lessons.Recordings;
@@ -30,12 +31,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reloads, shares and presents the lessons and {@code play --lock-step} in a browser, as a class would. */
 @Timeout(600)
 class ClassroomIT {
     private static final URI BLANK = URI.create("about:blank");
     private static final String EMPTY = "system etcd\ncluster voters=3\nset pre-vote=off\n";
+    private static final int MAX_PRESSES = 30;
+
+    /** The answers and scores that the browser keeps. */
+    private static final String KEPT =
+            "Object.entries(localStorage).filter(([key]) => key !== SERVED_AT).sort().join()";
+
+    /** The part of the viewer's sentence that is cut off, in pixels. */
+    private static final String CUT_OFF = "(b => b.scrollHeight - b.clientHeight)($('step').firstChild)";
 
     @SuppressWarnings("NullAway.Init")
     private static Browser browser;
@@ -154,32 +165,95 @@ class ClassroomIT {
     }
 
     @Test
-    void presentsLessonWithOneKeyAndStaysInLecture() {
-        open("2.html#lecture");
-        List<String> slides = new ArrayList<>();
-        while (!slides.contains("summary")) {
-            String slide = browser.evaluate("currentSlide() ?? ''").asString();
-            slides.add(slide);
-            assertThat(browser.evaluate("(b => b.scrollHeight - b.clientHeight)($('step').firstChild)")
-                            .asInt())
-                    .as("the cut part of the sentence, in pixels")
-                    .isLessThan(10);
-            if (slide.equals("attempt-0")) {
-                assertThat(text(".on-slide .response")).contains("When one acknowledgement has reached n1.");
+    void presentsEachLessonInFewSlidesAndGoesBackTheSameWay() {
+        for (Lesson lesson : LessonCatalog.builtIn().all()) {
+            open(lesson.number() + ".html#lecture");
+            List<String> slides = new ArrayList<>(List.of(slide()));
+            int presses = 0;
+            for (; !slides.getLast().startsWith("summary") && presses <= MAX_PRESSES; presses++) {
+                assertThat(browser.evaluate(CUT_OFF).asInt()).as(slide()).isLessThan(10);
+                turn("PageDown", slides);
             }
-            browser.press("PageDown");
-        }
-        assertThat(slides).containsSubsequence("introduction", "", "open-question", "attempt-0", "", "summary");
+            assertThat(presses).as("presses in lesson " + lesson.number()).isLessThanOrEqualTo(MAX_PRESSES);
+            assertThat(slides.getFirst()).startsWith("introduction");
+            assertThat(slides)
+                    .filteredOn(slide -> slide.startsWith("open-question"))
+                    .hasSameSizeAs(lesson.questions());
 
-        awaitPage("3.html");
-        assertThat(browser.evaluate("currentSlide()").asString()).isEqualTo("introduction");
-        browser.setViewport(390, 720, true);
-        browser.clickOn("#slide");
-        browser.clickOn("#slide");
-        browser.press("b");
-        assertThat(choices()).isEqualTo("b");
+            List<String> back = new ArrayList<>(List.of(slide()));
+            for (int i = 0; i < presses; i++) {
+                turn("PageUp", back);
+            }
+            assertThat(back).isEqualTo(slides.reversed());
+        }
+        assertThat(browser.evaluate(KEPT).asString()).isEmpty();
+    }
+
+    @Test
+    void presentsLessonApartFromLearnersAnswers() {
+        open("16.html");
+        answer("a");
+        String kept = browser.evaluate(KEPT).asString();
+
         browser.clickOn("#lecture");
+        assertThat(slide()).startsWith("introduction");
+        browser.clickOn("#slide");
+        assertThat(choices()).isEmpty();
+        browser.press("b");
+        assertThat(text(".on-slide .response")).contains("That is right");
+        browser.press("PageDown");
+        String shared = slide();
+        open("16.html" + browser.evaluate("location.hash").asString());
+        assertThat(slide()).isEqualTo(shared);
+        assertThat(choices()).isEqualTo("b");
+        browser.press("End");
+        assertThat(slide()).startsWith("summary");
+
+        browser.press("Escape");
         assertThat(text(".lecture, .slide")).isEmpty();
+        assertThat(choices()).isEqualTo("a");
+        assertThat(browser.evaluate(KEPT).asString()).isEqualTo(kept);
+
+        browser.clickOn("#lecture");
+        browser.press("End");
+        browser.press("PageDown");
+        awaitPage("17.html");
+        assertThat(slide()).startsWith("introduction");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"844, 390", "667, 375", "390, 844"})
+    void keepsWayOutOfLectureInViewOnPhone(int width, int height) {
+        browser.setViewport(width, height, false);
+        for (String lesson : List.of("5", "14", "18")) {
+            open(lesson + ".html#lecture");
+            while (!slide().startsWith("summary")) {
+                assertThat(reachable("lecture")).as(slide()).isTrue();
+                if (width > height && lesson.equals("14") && slide().startsWith("picture")) {
+                    assertThat(browser.evaluate("$('viewer').scrollHeight").asInt())
+                            .as(slide())
+                            .isLessThanOrEqualTo(height);
+                }
+                browser.press("PageDown");
+            }
+        }
+    }
+
+    @Test
+    void offersAnotherAnswerBesideWrongFix() {
+        open("16.html#answers=b");
+        browser.clickOn("#choice-b");
+
+        assertThat(reachable("retry")).isTrue();
+        browser.clickOn("#retry");
+        assertThat(reachable("choice-c")).isTrue();
+    }
+
+    @Test
+    void explainsCheckersViolationInChinese() {
+        open("16.zh.html#answers=b");
+
+        assertThat(text("details.experiment p")).contains("正确的系统不会给出“n1：读取").doesNotContainPattern("[a-z]{4}");
     }
 
     @Test
@@ -213,6 +287,14 @@ class ClassroomIT {
 
         assertThat(stepsOf("1.schedule")).containsExactly("timeout n2", "timeout n3", "timeout n1");
         assertThat(stepsOf("2.schedule")).containsExactly("timeout n2", "timeout n3", "timeout n1", "stop n1");
+    }
+
+    @Test
+    void saysWhereSentencesNoLongerApply() {
+        play(EMPTY + "timeout n2 -> nothing\n# n2 stays silent.\n", _ -> {
+            assertThat(text("#departure")).startsWith("From step 1, etcd").endsWith("no longer apply.");
+            assertThat(text("#step")).doesNotContain("stays silent");
+        });
     }
 
     @Test
@@ -304,6 +386,32 @@ class ClassroomIT {
             browser.clickOn("#continue");
         }
         browser.clickOn("#choice-" + letter);
+    }
+
+    /** Returns the part of the text that the lecture shows, or else its moment and sentence. */
+    private static String slide() {
+        return browser.evaluate("(currentSlide() ?? 'picture ' + $('moment').textContent + $('step').textContent)"
+                        + " + ' ' + $('slide-number').textContent")
+                .asString();
+    }
+
+    /** Presses a key, and adds the slide unless the key has only scrolled it. */
+    private static void turn(String key, List<String> slides) {
+        browser.press(key);
+        String slide = slide();
+        if (!slide.equals(slides.getLast())) {
+            slides.add(slide);
+        }
+    }
+
+    /** Returns whether an element can be clicked without scrolling. */
+    private static boolean reachable(String id) {
+        return browser.evaluate("""
+                (element => {
+                  const box = element.getBoundingClientRect();
+                  return [box.top + 2, box.bottom - 2].every(y =>
+                    element.contains(document.elementFromPoint(box.x + box.width / 2, y)));
+                })($('%s'))""".formatted(id)).asBoolean();
     }
 
     /** Returns the letters of the choices that are marked as chosen. */

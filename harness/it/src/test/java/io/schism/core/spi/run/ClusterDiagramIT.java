@@ -30,12 +30,15 @@ import io.schism.results.spi.run.Traffic;
 import io.schism.results.spi.run.Traffic.Message;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +67,9 @@ class ClusterDiagramIT {
                 return box.left >= plot.left && box.right <= plot.right && box.top >= plot.top && box.bottom <= plot.bottom;
               });
             })()""";
+
+    private static final String OPEN =
+            "[...document.querySelectorAll('details.section[open]')].map(section => section.id).join()";
 
     private static final String CURRENT = ".log [aria-selected=true]";
 
@@ -111,6 +117,8 @@ class ClusterDiagramIT {
             assertThat(text(browser, ".cause"))
                     .isEqualTo("n3 was partitioned at 4.0 s, n1 led term 2 from 5.0 s,"
                             + " n3 served the read as leader of term 1 at 7.0 s.");
+            assertThat(text(browser, ".active-faults"))
+                    .isEqualTo("Active at the violation (7.000 s): \"partition n3 | n1,n2\".");
             assertThat(text(browser, ".violation-call.offending")).contains("read → 1");
             assertThat(text(browser, ".violation-call:not(.offending)")).contains("write");
             assertThat(text(browser, "#step")).as("the viewer's first moment").startsWith("Stale read");
@@ -130,16 +138,16 @@ class ClusterDiagramIT {
         }
     }
 
-    @Test
-    void leadsFromTheViolationToTheNodeLogs() throws Exception {
-        Requires.program("chromium", "chromium");
+    /** Returns the stored run, whose nodes log a line every 20 ms. A warning names a member by its ID. */
+    private RunDirectory withLogs() throws IOException {
         RunRecord run = staleRead();
         RunDirectory stored = RunStore.at(directory).create(run.info());
         for (String node : NODES) {
             StringBuilder log = new StringBuilder();
             for (int millis = 0; millis < 9000; millis += 20) {
                 String level = millis % 1000 == 0 ? " WARN " : " INFO ";
-                log.append(Instant.EPOCH.plusMillis(millis + 1) + level + "<b>tick</b> " + millis + "\n");
+                log.append(Instant.EPOCH.plusMillis(millis + 1) + level + "<b>tick</b> " + millis
+                        + (millis % 1000 == 0 ? " of id-" + node + "-7f" : "") + "\n");
             }
             Path logs = Files.createDirectories(stored.path().resolve("nodes").resolve(node));
             Files.writeString(logs.resolve("output.log"), log);
@@ -148,7 +156,61 @@ class ClusterDiagramIT {
                 run,
                 Judge.run(Observed.of(run.result()), TestTarget.ofHistory("history.jsonl")),
                 stored,
-                LogFormat.TEXT));
+                new LogFormat() {
+                    @Override
+                    public Optional<String> localMemberId(String line) {
+                        return line.endsWith("-7f")
+                                ? Optional.of(line.substring(line.indexOf("id-")))
+                                : Optional.empty();
+                    }
+                }));
+        return stored;
+    }
+
+    @Test
+    void opensSharedLinkAtTheSameMomentWithTheSameSections() throws Exception {
+        Requires.program("chromium", "chromium");
+        Path report = withLogs().reportFile();
+        try (Browser browser = new Browser()) {
+            browser.setViewport(1280, false);
+            browser.open(report);
+            browser.clickOn("nav [href=\"#charts\"]");
+            browser.clickOn("#checkers > summary");
+            browser.clickOn("[data-chart=rate] svg");
+            String moment = text(browser, "#moment");
+            assertThat(text(browser, "#step")).contains("Last event, at ").doesNotContain(moment);
+            browser.clickOn("nav [href=\"#logs\"]");
+
+            share(browser);
+            assertThat(text(browser, "#moment")).isEqualTo(moment);
+            assertThat(text(browser, CURRENT)).contains(moment);
+            assertThat(browser.evaluate(OPEN).asString()).isEqualTo("logs,charts,checkers");
+
+            browser.clickOn(".log .row.healed");
+            String row = text(browser, CURRENT);
+            moment = text(browser, "#moment");
+            browser.clickOn("#checkers > summary");
+
+            share(browser);
+            assertThat(text(browser, CURRENT)).isEqualTo(row).contains(moment, "healed");
+            assertThat(browser.evaluate(CURRENT_IN_VIEW).asBoolean()).isTrue();
+            assertThat(browser.evaluate(OPEN).asString()).isEqualTo("logs,charts");
+            assertThat(browser.consoleErrors()).isEmpty();
+        }
+    }
+
+    /** Opens the page's URL anew. */
+    private static void share(Browser browser) {
+        browser.settle();
+        URI link = URI.create(browser.evaluate("location.href").asString());
+        browser.open(URI.create("about:blank"));
+        browser.open(link);
+    }
+
+    @Test
+    void leadsFromTheViolationToTheNodeLogs() throws Exception {
+        Requires.program("chromium", "chromium");
+        RunDirectory stored = withLogs();
         try (Browser browser = new Browser()) {
             for (int width : new int[] {400, 1400}) {
                 browser.setViewport(width, false);
@@ -185,6 +247,10 @@ class ClusterDiagramIT {
             browser.evaluate("document.querySelector('.log [name=fold]').click()");
             assertThat(count(browser, ".log .row")).isGreaterThan(200);
 
+            filter(browser, "of id-n2-7f");
+            assertThat(text(browser, ".log .matches")).isEqualTo("9 of 1,350 entries");
+            filter(browser, "");
+
             browser.evaluate("document.querySelector('.log [value=n1]').click()");
             assertThat(text(browser, ".log .matches")).isEqualTo("900 of 1,350 entries");
             browser.evaluate("const level = document.querySelector('.log select');"
@@ -211,9 +277,14 @@ class ClusterDiagramIT {
             browser.await("document.querySelector('" + CURRENT + "').textContent.includes('nodes/n2/output.log:60,')");
             press(browser, ".log .lines", "ArrowDown");
             assertThat(browser.evaluate("decodeURIComponent(location.hash)").asString())
-                    .isEqualTo("#log=nodes/n3/output.log:60");
+                    .contains("log=nodes/n3/output.log:60", "t=1.181");
             assertThat(browser.consoleErrors()).isEmpty();
         }
+    }
+
+    private static void filter(Browser browser, String text) {
+        browser.evaluate("Object.assign(document.querySelector('.log [type=search]'), { value: '" + text
+                + "' }).dispatchEvent(new Event('input'))");
     }
 
     private static void press(Browser browser, String selector, String key) {

@@ -303,13 +303,16 @@ class LivePageIT {
                 .as("the outcome is hidden")
                 .isTrue();
 
-        browser.clickOn("#choice-a");
         browser.clickOn("#lecture");
+        browser.clickOn("#slide");
+        while (!browser.evaluate("!currentSlide()").asBoolean()) {
+            browser.press("PageDown");
+        }
         while (!text("step").startsWith("n3 refuses: its last term is 4")) {
             assertThat(browser.evaluate("$('position').value === $('position').max")
                             .asBoolean())
                     .isFalse();
-            browser.press("ArrowRight");
+            browser.pressWithShift("ArrowRight");
         }
         URI moment = URI.create(browser.evaluate("location.href").asString());
         assertThat(moment.getFragment()).contains("lecture", "step=");
@@ -318,13 +321,19 @@ class LivePageIT {
         assertThat(text("step")).startsWith("n3 refuses: its last term is 4");
         assertThat(browser.evaluate(SMALLEST_TYPE).asDouble()).isGreaterThanOrEqualTo(20);
 
-        browser.press("End");
+        while (browser.evaluate("$('position').value !== $('position').max").asBoolean()) {
+            browser.pressWithShift("ArrowRight");
+        }
         assertThat(namedEntries("n2")).isEqualTo("B");
 
         browser.open(runs.resolve("18.html"));
         continueToQuestion();
         browser.clickOn("#choice-b");
+        String violation = text("step");
         browser.clickOn("#lecture");
+        while (!text("step").equals(violation)) {
+            browser.press("PageDown");
+        }
         assertThat(count(".actor")).isEqualTo(2);
         assertThat(text("board")).contains("lockAnnaoutdated", "lockBenlease: 9 s left", "fileAAA");
         assertThat(browser.evaluate(SMALLEST_TYPE).asDouble()).isGreaterThanOrEqualTo(20);

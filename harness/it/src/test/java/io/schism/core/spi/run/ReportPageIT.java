@@ -17,7 +17,9 @@ import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
+import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.report.ScopeTable;
 import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.RunInfo;
@@ -150,6 +152,23 @@ class ReportPageIT {
         assertThat(part).isNotEqualTo(whole);
         assertThat(browser().evaluate("new Set(" + ticks + ").size").asInt()).isEqualTo(1);
         assertThat(browser().evaluate(ticks)).hasToString(whole);
+    }
+
+    @Test
+    void drawsWithoutErrorsInAWindowThatIsNarrowerThanTheMargins() throws IOException {
+        open(staleRead(), 80, false);
+
+        assertThat(count("rect[width^=\"-\"]")).isZero();
+    }
+
+    @Test
+    void opensLinkedSectionOfAPageWithoutCharts() throws IOException {
+        ScopeTable scope = new ScopeTable(List.of(new ScopeTable.Row("fault", "kill", "", false, "3", "", "")), "");
+        browser().open(Files.writeString(directory.resolve("scope.html"), Page.withSections("scope", "scope", scope)));
+
+        browser().evaluate("location.hash = 'scope'");
+
+        browser().await("document.querySelector('#scope table').checkVisibility()");
     }
 
     private static Browser browser() {

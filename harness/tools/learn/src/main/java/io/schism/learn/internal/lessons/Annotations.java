@@ -23,8 +23,10 @@ public final class Annotations {
      * @param entries the marks that name log entries
      * @param breaches the lesson's requirements that the episode does not meet
      * @param verdict that of the checkers, or invalid if there is a breach
+     * @param departure the first step to which the servers react otherwise, if that leaves out a sentence; otherwise 0
      */
-    public record Shown(List<Remark> remarks, List<Mark> entries, List<Breach> breaches, Verdict verdict) {}
+    public record Shown(
+            List<Remark> remarks, List<Mark> entries, List<Breach> breaches, Verdict verdict, int departure) {}
 
     /**
      * Reads the comments of a schedule, which need not have any.
@@ -56,7 +58,8 @@ public final class Annotations {
                 valid.remarks(),
                 valid.marks(Mark.Kind.ENTRY),
                 breaches,
-                breaches.isEmpty() ? episode.verdict() : Verdict.INVALID);
+                breaches.isEmpty() ? episode.verdict() : Verdict.INVALID,
+                departure(episode.steps()));
     }
 
     /** Returns the lines of a schedule file for the played steps, with the comments that hold for them. */
@@ -78,12 +81,26 @@ public final class Annotations {
 
     /** Returns the comments that hold for the steps that have applied, each of which has its recording. */
     Commentary validFor(List<String> played) {
-        int sameSteps = commonPrefix(played, (line, written) -> step(line).equals(step(written)));
-        int sameEffects = commonPrefix(
+        return commentary.upTo(sameSteps(played), sameEffects(played));
+    }
+
+    /** Returns the {@link Shown#departure}. A step that the user has replaced is none. */
+    int departure(List<String> played) {
+        int told = sameEffects(played);
+        boolean silenced =
+                told < sameSteps(played) && commentary.remarks().stream().anyMatch(remark -> remark.step() > told);
+        return silenced ? told + 1 : 0;
+    }
+
+    private int sameSteps(List<String> played) {
+        return commonPrefix(played, (line, written) -> step(line).equals(step(written)));
+    }
+
+    private int sameEffects(List<String> played) {
+        return commonPrefix(
                 played,
                 (line, written) -> step(line).equals(step(written))
                         && (effect(written).isEmpty() || effect(line).equals(effect(written))));
-        return commentary.upTo(sameSteps, sameEffects);
     }
 
     private int commonPrefix(List<String> played, BiPredicate<String, String> same) {

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The lessons as static pages, each of which works on its own, without a server or Java. Thread-safe. */
@@ -144,7 +145,9 @@ public final class LessonSite {
                 title,
                 resource("lesson.html"),
                 resource("/io/schism/learn/internal/play/live.css") + resource("lesson.css"),
-                List.of(resource("storage.js"), resource("story.js"), resource("slides.js"), resource("lesson.js")),
+                Stream.of("storage.js", "progress.js", "story.js", "slides.js", "lesson.js")
+                        .map(LessonSite::resource)
+                        .toList(),
                 new Data(language, translations, file("index", language), chapters, lesson));
     }
 

@@ -18,7 +18,7 @@ Object.assign(TEXTS, {
   'lesson.linked': ['These answers come from a link, and do not count as yours.', '这些答案来自链接，不计入你的成绩。'],
   'lesson.own': ['Go to mine', '回到我的答案'],
   'lesson.first-score': ['Your first score, {0} of {1}, stays.', '你的首次成绩 {0}/{1} 保持不变。'],
-  'lesson.again': ['Try another answer.', '请换一个答案。'],
+  'lesson.again': ['Try another answer', '换一个答案'],
   'lesson.recorded': ['Recorded on {0}. Choose Next to continue.', '录制于 {0}。点击“下一步”继续。'],
   'lesson.continue': ['Next ›', '下一步 ›'],
   'lesson.next-question': ['Next question', '下一个问题'],
@@ -74,8 +74,7 @@ function withoutConcepts(frame, hidden) {
 
 (() => {
   'use strict';
-  const { language, translations, index, chapters, lesson } = page.data,
-    LETTERS = 'abcd';
+  const { language, translations, index, chapters, lesson } = page.data;
 
   if (TOKEN_PATH.test(location.pathname)) {
     store(SERVED_AT, location.pathname.match(TOKEN_PATH)[0]);
@@ -125,10 +124,7 @@ function withoutConcepts(frame, hidden) {
   }
 
   const experiments = lesson.experiments.map(experiment => ({ ...experiment, ...decodeExperiment(experiment) }));
-  /**
-   * The letters that the learner has chosen, in order, and which of those answers the viewer shows, or -1. A capital is
-   * an answer that a lecturer has revealed.
-   */
+  /** The letters that have been chosen, in order, and which of those answers the viewer shows, or -1. */
   let answers = '',
     shown = -1;
   /** Whether the answers are those of a link, and not the learner's. */
@@ -138,33 +134,38 @@ function withoutConcepts(frame, hidden) {
   /** The number of the last question whose situation the learner has seen in full, and how far the first is told. */
   let seen = -1,
     toldUntil = 0;
+  /** Whether the page shows the slides of a lecture. */
+  let presenting = false;
+  const lecture = lectureOf(lesson.questions, experiments, drawSlide);
   $('viewer').hidden = false;
   const view = viewer($('viewer'), {
     onMove() {
-      if (shown < 0) {
+      if (presenting) {
+        lecture.moveTo(view.time());
+      } else if (shown < 0) {
         toldUntil = Math.max(toldUntil, view.time());
         seen = current.lines.some(line => isAhead(line) && line.time < current.question) ? seen : progress().length - 1;
         draw();
         $('text').scrollTop = $('text').scrollHeight;
       }
       markLine();
-      showSlide();
     },
-    onTurn,
+    onLecture() {
+      updateLink({ class: null, t: null, step: null });
+      followLink();
+    },
+    onTurn: lecture.turn,
     adjust,
     ownsKeys: true,
     onDraw(frame) {
       $('viewer').setAttribute('data-hidden', hiddenAt(frame.time).join(' '));
       drawStory(current.story, frame);
-      if (!view.inLecture()) {
-        showSlide();
-      }
     },
   });
   $('moment').after(button('continue', t('lesson.continue'), tellNext, { class: 'primary' }));
   $('topology').before(h('div', { id: 'board' }));
   $('replication').before(h('div', { id: 'objects' }));
-  $('lecture').before(button('slide', t('lesson.slide'), toggleSlide));
+  $('lecture').before(h('span', { id: 'slide-number' }), button('slide', t('lesson.slide'), lecture.showQuestion));
   $('languages').before(button('restart', t('lesson.restart'), restart));
 
   const isAhead = line => line.time > view.time();
@@ -182,10 +183,10 @@ function withoutConcepts(frame, hidden) {
   /** Moves to the next sentence, and after the last one to the open question or the summary. */
   function tellNext() {
     const next = current.lines.find(line => isAhead(line) && (shown >= 0 || line.time < current.question));
-    if (next) {
+    if (presenting) {
+      lecture.turn(1);
+    } else if (next) {
       view.goTo(next.time + 10);
-    } else if (view.inLecture()) {
-      leaveRecording();
     } else {
       readAt($('text').lastElementChild);
     }
@@ -197,51 +198,10 @@ function withoutConcepts(frame, hidden) {
     element.scrollIntoView({ block: 'nearest' });
   }
 
-  /** Covers the lecture with the answer that the viewer shows, or else with the open question. */
-  function toggleSlide() {
-    if (currentSlide()) {
-      showSlide();
-    } else if (shown >= 0) {
-      showSlide('attempt-' + shown);
-    } else {
-      view.goTo(Infinity);
-      leaveRecording();
-    }
-  }
-
-  /** Goes on with a lecture after its recording: to the next situation, the open question or the summary. */
-  function leaveRecording() {
-    if ($('next-question')) {
-      look(-1);
-    } else {
-      showSlide($('text').lastElementChild.id);
-    }
-  }
-
-  /** Steps through a whole lecture, so that a remote's two keys suffice. Returns false to move the cursor instead. */
-  function onTurn(direction, atEnd) {
-    const slide = currentSlide();
-    if (!slide) {
-      if (direction < 0 || !atEnd) {
-        return false;
-      }
-      leaveRecording();
-    } else if (scrollSlide(direction)) {
-      // The rest of this slide comes first.
-    } else if (direction > 0 && slide === 'open-question') {
-      answer(
-        LETTERS[
-          progress()
-            .at(-1)
-            .question.choices.findIndex(choice => choice.correct)
-        ].toUpperCase(),
-      );
-    } else if (direction > 0 && slide === 'summary') {
-      $('next-lesson').click();
-    } else {
-      showSlide();
-    }
-    return true;
+  function drawSlide(slide) {
+    answers = slide.answers;
+    draw();
+    openRecording(slide.shown, slide.time);
   }
 
   const prose = text =>
@@ -250,41 +210,21 @@ function withoutConcepts(frame, hidden) {
       .filter(Boolean)
       .map(paragraph => h('p', {}, paragraph));
 
-  /** Returns the questions that have been reached, each with its attempts. A fix is chosen until it is right. */
-  function progress() {
-    const reached = [];
-    let number = 0;
-    for (const question of lesson.questions) {
-      const step = { question, attempts: [], done: false };
-      reached.push(step);
-      const chosen = () => question.choices[LETTERS.indexOf(answers[number]?.toLowerCase())];
-      while (!step.done && chosen()) {
-        const choice = chosen();
-        step.attempts.push({ choice, revealed: !LETTERS.includes(answers[number]), number: number++ });
-        step.done = choice.correct || !question.fix;
-      }
-      if (!step.done) {
-        break;
-      }
-    }
-    return reached;
-  }
-
+  const progress = () => progressIn(lesson.questions, answers);
   const attempts = () => progress().flatMap(step => step.attempts);
   const points = () =>
     progress().flatMap(({ attempts: [first] }) => (first ? [+(first.choice.correct && !first.revealed)] : []));
-  const situationOf = ({ lines, question }) => lines.filter(line => line.time < question);
 
-  /** Opens the recording of an answer, or else the situation that the open question is about. */
-  function openRecording(number) {
+  /** Opens the recording of an answer, or else the situation that the open question is about, at any time given. */
+  function openRecording(number, time) {
     shown = attempts()[number] ? number : -1;
     current = experiments[(attempts()[shown]?.choice ?? progress().at(-1).question.choices[0]).experiment];
     if (shown >= 0) {
-      const atViolation = current.violation && current.story && !view.inLecture();
-      view.open(current.recording, atViolation ? undefined : current.question - 1);
+      const atViolation = current.violation && current.story;
+      view.open(current.recording, time ?? (atViolation ? undefined : current.question - 1));
     } else {
       const [first] = answers ? [] : situationOf(current);
-      view.open(beforeAnswer(current), first ? first.time + 10 : current.question - 1);
+      view.open(beforeAnswer(current), time ?? (first ? first.time + 10 : current.question - 1));
     }
     setText($('subject'), [t('lesson.number', lesson.link.number), current.software].filter(Boolean).join(' · '));
   }
@@ -320,11 +260,7 @@ function withoutConcepts(frame, hidden) {
     draw();
     shown = -1;
     look(answers.length - 1);
-    if (view.inLecture()) {
-      showSlide('attempt-' + shown);
-    } else {
-      readAt($('result-' + shown));
-    }
+    readAt($('result-' + shown));
   }
 
   /** Shows the answers that the browser keeps. */
@@ -381,10 +317,16 @@ function withoutConcepts(frame, hidden) {
       (revealed || !(choice.correct || question.fix)) &&
         t('lesson.solution', LETTERS[right], question.choices[right].text),
     ];
+    // The choices that are left follow the whole result, and may be out of view.
+    const retry =
+      question.fix &&
+      !choice.correct &&
+      number === answers.length - 1 &&
+      button('retry', t('lesson.again'), () => readAt($('open-question')), { class: 'prompt' });
     return h(
       'div',
       { class: 'result', id: 'result-' + number, tabindex: -1 },
-      h('div', { class: 'response' }, h('p', {}, h('b', {}, present(response).join(' ')))),
+      h('div', { class: 'response' }, h('p', {}, h('b', {}, present(response).join(' ')), ' ', retry)),
       prose(choice.why),
       prose(question.why),
       h(
@@ -398,7 +340,9 @@ function withoutConcepts(frame, hidden) {
           { class: 'experiment' },
           h('summary', {}, t('lesson.run')),
           h('pre', {}, './schism play ' + schedule),
-          run.notes.filter(note => note.kind === 'violation').map(note => h('p', {}, t('lesson.checker', note.text))),
+          run.notes
+            .filter(note => note.kind === 'violation')
+            .map(note => h('p', {}, t('lesson.checker', describeViolation(callsOf(run), note)[0]))),
         ),
     );
   }
@@ -414,7 +358,7 @@ function withoutConcepts(frame, hidden) {
           h('span', {}, choice.text),
           (right || chosen) && h('b', {}, right ? '✓' : '✗'),
         ],
-        () => answer(LETTERS[i]),
+        () => (presenting ? lecture.choose : answer)(LETTERS[i]),
         {
           class: right ? 'choice right' : 'choice',
           disabled: !!attempt || tried.some(each => each.choice === choice),
@@ -438,7 +382,7 @@ function withoutConcepts(frame, hidden) {
         attempt && drawResult(attempt, question),
       );
     // A prediction is about an experiment of its own, which the learner sees first.
-    if (!question.fix && !done && number > seen) {
+    if (!question.fix && !done && number > seen && !presenting) {
       const show = () => {
         look(-1);
         readAt($('text').lastElementChild);
@@ -451,19 +395,23 @@ function withoutConcepts(frame, hidden) {
     return [...tried, ...(done ? [] : [null])].map(part);
   }
 
-  function drawSummary() {
+  function drawScore() {
     const score = [d3.sum(points()), lesson.questions.length],
-      first = firstScore(lesson.link) ?? score,
-      keepLecture = event => (event.target.hash = lesson.next && view.inLecture() ? 'lecture' : '');
+      first = firstScore(lesson.link) ?? score;
+    return h(
+      'div',
+      { class: 'score' },
+      h('p', {}, t('lesson.score', ...score)),
+      first[0] !== score[0] && h('small', {}, t('lesson.first-score', ...first)),
+    );
+  }
+
+  function drawSummary() {
+    const next = lesson.next ? lesson.next.file + (presenting ? '#lecture' : '') : index;
     return h(
       'div',
       { class: 'question', id: 'summary', tabindex: -1 },
-      h(
-        'div',
-        { class: 'score' },
-        h('p', {}, t('lesson.score', ...score)),
-        first[0] !== score[0] && h('small', {}, t('lesson.first-score', ...first)),
-      ),
+      !presenting && drawScore(),
       prose(lesson.summary),
       lesson.lab && [
         h('p', {}, t('lesson.lab', lesson.lab.name)),
@@ -472,11 +420,7 @@ function withoutConcepts(frame, hidden) {
       h(
         'p',
         {},
-        h(
-          'a',
-          { id: 'next-lesson', href: lesson.next?.file ?? index, onclick: keepLecture },
-          lesson.next ? t('lesson.next', lesson.next.title) : t('lessons.all'),
-        ),
+        h('a', { id: 'next-lesson', href: next }, lesson.next ? t('lesson.next', lesson.next.title) : t('lessons.all')),
       ),
     );
   }
@@ -484,8 +428,8 @@ function withoutConcepts(frame, hidden) {
   function draw() {
     const reached = progress(),
       situation = situationOf(experiments[0]).filter(line => answers || line.time <= toldUntil);
-    $('restart').hidden = linked || !answers;
-    render($('text'), [answers, linked, seen, situation.length], () => [
+    $('restart').hidden = presenting || linked || !answers;
+    render($('text'), [answers, linked, presenting, seen, situation.length], () => [
       h('div', { id: 'introduction' }, h('h2', {}, lesson.link.title), prose(lesson.introduction)),
       drawSituation(reached[0], situation),
       reached.map(drawQuestion),
@@ -494,8 +438,8 @@ function withoutConcepts(frame, hidden) {
     render($('linked'), linked, () => linked && [t('lesson.linked'), ' ', button('own', t('lesson.own'), showOwn)]);
   }
 
-  /** Opens the place that the URL names. An earlier link of the learner's own leads into the answers that are kept. */
-  function followLink() {
+  /** Opens the answers that the URL names. An earlier link of the learner's own leads into those that are kept. */
+  function followAnswers() {
     const link = linkParameters(),
       own = ownAnswers(lesson.link),
       given = link.get('answers') ?? '';
@@ -503,14 +447,23 @@ function withoutConcepts(frame, hidden) {
     answers = linked || own === undefined ? given : own;
     answers = answers.slice(0, attempts().length);
     [seen, toldUntil] = [-1, 0];
+    showPart();
     draw();
     // A moment in a link without answers is one of the first situation.
     const number = link.get('show') ?? (link.has('step') && !given ? 0 : (given || answers).length - 1);
     openRecording(+number < 0 && given !== answers ? given.length : +number);
     $('text').scrollTop = ($('attempt-' + shown)?.offsetTop ?? 0) - 12;
-    if (!view.followLink() && view.inLecture() && !answers) {
-      showSlide('introduction');
+  }
+
+  function followLink() {
+    presenting = linkParameters().has('lecture');
+    if (presenting) {
+      linked = false;
+      lecture.followLink();
+    } else {
+      followAnswers();
     }
+    view.followLink();
   }
 
   document.addEventListener('keydown', ({ key, ctrlKey, metaKey, altKey }) => {
@@ -519,10 +472,9 @@ function withoutConcepts(frame, hidden) {
     }
   });
   onStored(() => {
-    if (!linked && (ownAnswers(lesson.link) ?? answers) !== answers) {
+    if (!presenting && !linked && (ownAnswers(lesson.link) ?? answers) !== answers) {
       showOwn();
     }
   });
-  addEventListener('hashchange', followLink);
-  followLink();
+  onLink(followLink);
 })();

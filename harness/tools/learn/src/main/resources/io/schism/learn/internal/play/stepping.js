@@ -46,6 +46,8 @@
   /** Returns whether a waiting message is of an earlier term than the cluster's latest. */
   const isOutdated = ({ message }, { nodes }) => message.term > 0 && nodes.some(node => node.term > message.term);
 
+  const describeDeparture = () => t('departed', lesson.departure, episode.software);
+
   /** Fetches the steps. If they have changed, opens them where the session is, and resolves to true. */
   async function load() {
     const state = await get('state'),
@@ -57,7 +59,8 @@
       }
       ({ episode, lesson, version } = state.view);
       const { recording, moments } = episode;
-      notes = withRemarks(recording.notes, lesson);
+      const departure = lesson.departure ? [{ step: lesson.departure, text: describeDeparture() }] : [];
+      notes = withRemarks(recording.notes, { ...lesson, remarks: [...lesson.remarks, ...departure] });
       view.open(
         { ...recording, moments, notes, entryNames: namedEntries(recording) },
         (state.view.start + 1) * STEP_NANOS - 1,
@@ -217,6 +220,7 @@
         ? h('code', { id: 'saved' }, t('saved', saved[steps]))
         : button('save', t(later ? 'save.first' : 'save', steps), save, { disabled: !steps }),
     ]);
+    setText($('departure'), lesson.departure ? describeDeparture() : '');
     setText($('instruction'), replaying ? t('replaying') : later ? t('branching', later) : t('stopped'));
   }
 

@@ -133,6 +133,10 @@ Object.assign(TEXTS, {
     'Time stands still. Choose a tool, and click a node or a message. Click a link to cut or heal it, and a stopped node to start it.',
     '时间已静止。选择工具，再点击节点或消息。点击链路可切断或恢复，点击已停止的节点可启动它。',
   ],
+  departed: [
+    "From step {0}, {1} reacts differently from the lesson's recording, so its sentences no longer apply.",
+    '从第 {0} 步起，{1} 的反应与课程的录像不同，课程的解说不再适用。',
+  ],
   branching: ['A step from here replaces the {0} that follow.', '从这里继续会替换后面的 {0} 步。'],
   replaying: [
     'Playing the steps on new servers. Your clicks follow in order.',

@@ -49,6 +49,15 @@ class AnnotationsTest {
     }
 
     @Test
+    void namesTheStepAtWhichServersSilenceTheSentences() {
+        String first = "write n1 -> append to n2";
+
+        assertThat(annotations.departure(List.of(first, "write n1 -> nothing"))).isEqualTo(2);
+        assertThat(annotations.departure(List.of(first, first))).isZero();
+        assertThat(annotations.departure(List.of(first, "stop n1 -> nothing"))).isZero();
+    }
+
+    @Test
     void dropsSentencesWhereServersReactDifferently() {
         Commentary valid = annotations.validFor(List.of("write n1 -> append to n2", "write n1 -> nothing"));
 

@@ -240,7 +240,7 @@ public final class CampaignReport {
 
     /** Returns {@code campaign.html}, a self-contained page. */
     public String html() {
-        return Page.plain("Nightly campaign " + assessed.name() + ": " + status(), "campaign", this);
+        return Page.withSections("Nightly campaign " + assessed.name() + ": " + status(), "campaign", this);
     }
 
     /** Returns the head of the page. It is never green above a row with harm that a run saw, even an earlier one. */
