@@ -33,6 +33,7 @@
     text,
     template,
     ...data.files[file],
+    name: data.files[file].path + ':' + line,
   }));
 
   /** Returns the events that the harness recorded. No filter hides them, so that they remain as landmarks. */
@@ -65,7 +66,7 @@
     ];
   }
 
-  const all = [...lines, ...events()].sort((a, b) => a.time - b.time);
+  const all = [...lines, ...events().map((event, i) => ({ ...event, name: 'event-' + i }))].sort((a, b) => a.time - b.time);
   const repeats = new Map();
   let rows = [],
     current = null,
@@ -169,7 +170,7 @@
     }
     text.append(row.text);
     const wall = new Date(page.data.origin + row.time / 1e6).toISOString();
-    child(item, 'span', 'source', (row.path ? row.path + ':' + row.line + ', ' : '') + wall);
+    child(item, 'span', 'source', (row.path ? row.name + ', ' : '') + wall);
     return item;
   }
 
@@ -225,7 +226,7 @@
     goTo(Math.max(0, Math.min(rows.length - 1, index)), false);
     if (current) {
       page.axis.select(current.time, '', list);
-      updateLink({ log: current.path ? current.path + ':' + current.line : null, at: 'logs' });
+      updateLink({ log: current.name ?? null, at: 'logs' });
     }
   }
 
@@ -320,10 +321,10 @@
     goTo(start >= 0 ? start : d3.bisector(row => row.time).center(rows, 0), true);
   }
 
-  // Go to the line that the URL names, which a fold of repeats might hide, or else to its time.
+  // Go to the row that the URL names, which a fold of repeats might hide, or else to its time.
   onLink(() => {
     const name = linkParameters().get('log'),
-      linked = lines.find(row => row.path + ':' + row.line === name);
+      linked = all.find(row => row.name === name);
     if (linked) {
       folding.checked &&= rows.includes(linked);
       current = linked;

@@ -199,13 +199,13 @@ class ClassroomIT {
         assertThat(slide()).startsWith("introduction");
         browser.clickOn("#slide");
         assertThat(choices()).isEmpty();
-        browser.press("b");
+        browser.press("c");
         assertThat(text(".on-slide .response")).contains("That is right");
         browser.press("PageDown");
         String shared = slide();
         open("16.html" + browser.evaluate("location.hash").asString());
         assertThat(slide()).isEqualTo(shared);
-        assertThat(choices()).isEqualTo("b");
+        assertThat(choices()).isEqualTo("c");
         browser.press("End");
         assertThat(slide()).startsWith("summary");
 
