@@ -66,7 +66,9 @@
     ];
   }
 
-  const all = [...lines, ...events().map((event, i) => ({ ...event, name: 'event-' + i }))].sort((a, b) => a.time - b.time);
+  const all = [...lines, ...events().map((event, i) => ({ ...event, name: 'event-' + i }))].sort(
+    (a, b) => a.time - b.time,
+  );
   const repeats = new Map();
   let rows = [],
     current = null,

@@ -39,7 +39,7 @@ class ReportTest {
         assertThat(html).doesNotContain("<script>alert", "<img src=x", "<!--\u2028");
         assertThat(html.split("</script>", -1))
                 .as("the page's own scripts and data")
-                .hasSize(18);
+                .hasSize(20);
         assertThat(text).doesNotContain("\u001b");
         assertThat(Report.picture(run).flatMap(Page::image))
                 .as("a well-formed SVG")

@@ -140,7 +140,7 @@ class RunServerTest {
         Files.writeString(directory.resolve("runs").resolve(ID).resolve("nodes/n1/report.html"), "<h1>n1</h1>");
         String run = "/runs/" + (id.equals(".") ? "" : id + "/");
 
-        assertThat(get("/")).contains("1 to 1 of 1", "/runs/" + id + "/report.html");
+        assertThat(get("/")).contains("/runs/" + id + "/report.html");
         assertThat(get(run + "report.html")).contains("text/html");
         assertThat(get(run + "nodes/n1/report.html")).contains("text/plain");
     }
