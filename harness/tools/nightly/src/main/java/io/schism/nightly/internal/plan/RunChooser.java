@@ -7,6 +7,7 @@ import io.schism.core.spi.options.Environments;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.IndexedRun;
@@ -76,6 +77,11 @@ final class RunChooser {
 
     private final Map<String, Long> campaignRuns = new HashMap<>();
     private final Map<String, Long> rehearsals = new HashMap<>();
+
+    // Each run asks for these hundreds of times, and each answer of the plug-ins scans the class path.
+    private final Map<String, Placement> placements = new HashMap<>();
+    private final Map<String, Set<Control<?>>> needs = new HashMap<>();
+
     private long totalRuns;
     private Optional<PlannedRun> afterExploration = Optional.empty();
 
@@ -290,16 +296,22 @@ final class RunChooser {
 
     /** In containers, some faults take away the proxy that message faults need. */
     private boolean excludes(CampaignTarget target, String fault, String other) {
-        return target.options()
-                        .find(TestKey.ENV)
-                        .filter(name -> plugins.environment(name).placement() == Placement.CONTAINERS)
-                        .isPresent()
+        return target.options().find(TestKey.ENV).filter(this::runsContainers).isPresent()
                 && Environments.rulesOutProxy(needs(fault))
                 && needs(other).contains(Control.MESSAGES);
     }
 
+    private boolean runsContainers(String environment) {
+        return placements.computeIfAbsent(
+                        environment, name -> plugins.environment(name).placement())
+                == Placement.CONTAINERS;
+    }
+
     private Set<Control<?>> needs(String fault) {
-        return plugins.faults().needs(plugins.faults().parse(fault));
+        return needs.computeIfAbsent(fault, label -> {
+            FaultCatalog catalog = plugins.faults();
+            return catalog.needs(catalog.parse(label));
+        });
     }
 
     private static String family(String fault) {
