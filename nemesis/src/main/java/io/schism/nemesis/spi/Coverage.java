@@ -2,7 +2,9 @@ package io.schism.nemesis.spi;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A condition under which replicated systems tend to fail. Every run counts how often each occurred, and the scenarios
@@ -51,6 +53,9 @@ public enum Coverage {
     NODE_WIPED("node-wiped", "node wiped", "nodes wiped"),
     VERSION_CHANGE("version-change", "version change", "version changes"),
     SNAPSHOT_RESTORE("snapshot-restore", "restore from a snapshot", "restores from a snapshot");
+
+    private static final Map<String, Coverage> BY_ID =
+            Arrays.stream(values()).collect(Collectors.toMap(item -> item.id, item -> item));
 
     private final String id;
     private final String singular;
@@ -123,6 +128,6 @@ public enum Coverage {
 
     /** Returns the condition with this id, or empty if there is none. */
     public static Optional<Coverage> fromKey(String key) {
-        return Arrays.stream(values()).filter(item -> item.id.equals(key)).findFirst();
+        return Optional.ofNullable(BY_ID.get(key));
     }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Identifies a bug across runs, campaigns and machines, by the guarantee that it violates, its cause if that is known,
@@ -27,6 +28,9 @@ import java.util.TreeMap;
  */
 public final class Fingerprint {
     private static final int DIGITS = 8;
+    private static final Pattern PATCH_VERSION = Pattern.compile("^(\\S+ \\d+\\.\\d+)\\.\\d[^\\s,]*");
+    private static final Pattern CANARY_SHARD = Pattern.compile("^(canary, [^,]*),.*");
+    private static final Pattern NODE_COUNT = Pattern.compile(", \\d+ nodes?$");
 
     private Fingerprint() {}
 
@@ -129,7 +133,8 @@ public final class Fingerprint {
         if (failure.differsInResponse()) {
             return failure.anomaly().id();
         }
-        return guarantee(failure) + cause(failure) + " on " + series(target).replaceFirst(", \\d+ nodes?$", "");
+        return guarantee(failure) + cause(failure) + " on "
+                + NODE_COUNT.matcher(series(target)).replaceFirst("");
     }
 
     /** Returns the name of a target, such as {@code ratis 3.3.0 read=stale, local}. */
@@ -195,6 +200,7 @@ public final class Fingerprint {
      * Returns the name of a target without its patch version, which changes with every upgrade, or a canary's shard.
      */
     public static String series(String target) {
-        return target.replaceFirst("^(\\S+ \\d+\\.\\d+)\\.\\d[^\\s,]*", "$1").replaceFirst("^(canary, [^,]*),.*", "$1");
+        String unpatched = PATCH_VERSION.matcher(target).replaceFirst("$1");
+        return CANARY_SHARD.matcher(unpatched).replaceFirst("$1");
     }
 }

@@ -64,11 +64,22 @@ public final class CampaignIndex {
     }
 
     private RunsIndex index() {
-        // A directory keeps the runs that it has read, and this one must not.
-        new CampaignContents(CampaignDirectory.at(campaign.path())).verify(CampaignContents.HISTORY);
+        // Parsing the records takes nearly all the time, so the verification and the index share one pass.
         List<RunsIndex.Run> rows = new ArrayList<>();
-        campaign.forEachRun((run, offset) -> rows.add(row(run, offset)));
+        new CampaignContents(campaign).verify(CampaignContents.HISTORY, () -> readInto(rows));
+        if (rows.isEmpty()) {
+            var _ = readInto(rows);
+        }
         return with(rows);
+    }
+
+    private List<CampaignRun> readInto(List<RunsIndex.Run> rows) {
+        List<CampaignRun> runs = new ArrayList<>();
+        campaign.forEachRun((run, offset) -> {
+            runs.add(run);
+            rows.add(row(run, offset));
+        });
+        return runs;
     }
 
     private RunsIndex with(List<RunsIndex.Run> rows) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -88,6 +89,11 @@ public final class CampaignContents {
      * @throws RunStoreException if the campaign differs from what it has stated, or the statement is damaged
      */
     public void verify(List<String> records) {
+        verify(records, campaign::runs);
+    }
+
+    /** Like {@link #verify(List)}, for a caller that reads the runs itself. Asks for them at most once. */
+    public void verify(List<String> records, Supplier<List<CampaignRun>> runs) {
         // The statement is read first, because a campaign in progress writes it last.
         Optional<ShardFile> shard = shardFile();
         boolean finished = shard.filter(found -> !found.resumable()).isPresent();
@@ -97,10 +103,10 @@ public final class CampaignContents {
             if (finished && summary.filter(EarlySummary::ranNothing).isEmpty()) {
                 List.of(CampaignDirectory.RUNS_FILE, TARGETS).forEach(this::requireWhole);
             }
-            summary.ifPresent(stated -> compareWith(stated, finished));
+            summary.ifPresent(stated -> compareWith(stated, runs.get(), finished));
             return;
         }
-        requireRuns(campaign.runs().size(), holds.get().runs(), finished, ShardFile.NAME);
+        requireRuns(runs.get().size(), holds.get().runs(), finished, ShardFile.NAME);
         Map<String, String> digests = holds.get().sha256();
         if (finished || !digests.isEmpty()) {
             if (!digestOf(shard.orElseThrow()).equals(digests.get(ShardFile.NAME))) {
@@ -143,8 +149,7 @@ public final class CampaignContents {
         }
     }
 
-    private void compareWith(EarlySummary summary, boolean finished) {
-        List<CampaignRun> runs = campaign.runs();
+    private void compareWith(EarlySummary summary, List<CampaignRun> runs, boolean finished) {
         long held = runs.stream()
                 .filter(run -> !run.canary())
                 .map(CampaignRun::purpose)
