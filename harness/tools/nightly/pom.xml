@@ -11,6 +11,10 @@
   <artifactId>schism-nightly</artifactId>
   <description>Nightly campaigns and shrinking.</description>
 
+  <properties>
+    <schism.test.threads>2</schism.test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>

@@ -12,6 +12,8 @@
   <description>Heartbeat and election timeout tuning.</description>
 
   <properties>
+    <!-- The simulations compute enough for the optimizing compiler to pay off. -->
+    <schism.test.jit>-XX:+TieredCompilation</schism.test.jit>
     <schism.test.threads>2</schism.test.threads>
   </properties>
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how simulated campaigns spend their budget. Their runs do too little work to meet the requirements. */
 class CampaignBudgetTest {
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path directory;
 
     private SimulatedCampaign campaign;

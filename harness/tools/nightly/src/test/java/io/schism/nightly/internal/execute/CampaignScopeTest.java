@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CampaignScopeTest {
     private static final String TLS = "the peers use TLS";
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path directory;
 
     private SimulatedCampaign campaign = new SimulatedCampaign(Path.of(""));

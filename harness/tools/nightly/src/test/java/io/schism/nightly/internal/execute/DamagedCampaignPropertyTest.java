@@ -38,10 +38,10 @@ class DamagedCampaignPropertyTest {
     private static final String SHARD = "campaigns/simulated";
     private static final Failure STALE = new Failure("replay", Anomaly.STALE_READ, "", 1, "A stale read.");
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     static Path originals;
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path root;
 
     private int copies;

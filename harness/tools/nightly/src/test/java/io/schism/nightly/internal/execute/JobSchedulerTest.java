@@ -41,7 +41,7 @@ class JobSchedulerTest {
             new Failure("replay", SystemFailure.NO_PROGRESS.anomaly(), "", 1, "No progress.");
     private static final Failure STALE_READ = new Failure("replay", Anomaly.STALE_READ, "", 1, "Stale read.");
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path runs;
 
     private SimulatedCampaign campaign;

@@ -27,7 +27,7 @@ class KnownBugOfForkTest {
     private SimulatedCampaign campaign;
 
     @BeforeEach
-    void createFork(@TempDir Path directory) {
+    void createFork(@TempDir(factory = InMemory.class) Path directory) {
         campaign = new SimulatedCampaign(directory);
         campaign.build = KnownBugs.CUSTOM;
         campaign.baseline = BaselineFile.load(Plugins.installed(), List.of(Baseline.KNOWN_BUGS));

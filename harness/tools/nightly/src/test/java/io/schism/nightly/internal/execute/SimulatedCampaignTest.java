@@ -56,7 +56,7 @@ class SimulatedCampaignTest {
     private static final int CAMPAIGNS = Integer.getInteger("schism.campaigns", 100);
     private static final long SEED = 1;
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path directory;
 
     private SimulatedCampaign campaign;

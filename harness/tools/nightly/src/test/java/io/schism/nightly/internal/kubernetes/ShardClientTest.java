@@ -10,6 +10,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.budget.CampaignShard;
+import io.schism.nightly.internal.execute.InMemory;
 import io.schism.nightly.internal.plan.Plans;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.RemoteShards;
@@ -66,7 +67,7 @@ class ShardClientTest {
     /** The runs from this number on have the same failure. */
     private static final int FAILING = 5;
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path directory;
 
     private final List<String> lines = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.execute.InMemory;
 import io.schism.nightly.internal.execute.SimulatedCampaign;
 import io.schism.nightly.internal.execute.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.report.CampaignReport;
@@ -52,7 +53,7 @@ class CampaignFindingsTest {
     private SimulatedCampaign second;
 
     @BeforeEach
-    void createShards(@TempDir Path directory) {
+    void createShards(@TempDir(factory = InMemory.class) Path directory) {
         first = new SimulatedCampaign(directory.resolve("1"));
         second = new SimulatedCampaign(directory.resolve("2"));
     }
@@ -126,7 +127,7 @@ class CampaignFindingsTest {
     }
 
     @Test
-    void mergeDecidesWhatAShardAloneCouldNot(@TempDir Path merged) {
+    void mergeDecidesWhatAShardAloneCouldNot(@TempDir(factory = InMemory.class) Path merged) {
         first.shards = 2;
         second.shards = 2;
         second.shard = 2;
