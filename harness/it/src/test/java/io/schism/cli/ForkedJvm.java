@@ -56,6 +56,10 @@ public final class ForkedJvm {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 JvmOptions.ALLOW_NATIVE_ACCESS,
                 JvmOptions.ALLOW_UNSAFE,
+                // As in the launcher: the optimizing compiler and a concurrent collector take CPU from the nodes.
+                "-XX:TieredStopAtLevel=1",
+                "-XX:ReservedCodeCacheSize=512m",
+                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName()));

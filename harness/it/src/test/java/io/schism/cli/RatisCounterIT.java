@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,7 +63,6 @@ class RatisCounterIT {
     }
 
     @Test
-    @Tag("smoke")
     void getsRolesRulesAndFaultsAtTheLeaderWithoutCode() throws Exception {
         ForkedJvm.Result result = test("--faults=kill@leader,message", "--time-limit=15s");
 

@@ -32,7 +32,6 @@ class RatisLockStepIT {
     Path directory;
 
     @Test
-    @Tag("smoke")
     void findsAStaleReadFromATest() {
         Explorer explorer = explorer().nodes(3).seed(1).set("read", "stale").shrinkLimit(Duration.ZERO);
 

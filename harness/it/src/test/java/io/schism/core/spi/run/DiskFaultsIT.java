@@ -52,8 +52,13 @@ final class DiskFaultsIT {
     }
 
     @Tag("smoke")
+    @Test
+    void verifiesEveryDiskFaultOnEtcdAndRecovers() throws Exception {
+        verifiesEveryDiskFaultAndRecovers("local", "etcd", "set");
+    }
+
     @ParameterizedTest
-    @CsvSource({"local, etcd, set", "local, ratis, register", "docker, etcd, register"})
+    @CsvSource({"local, ratis, register", "docker, etcd, register"})
     void verifiesEveryDiskFaultAndRecovers(String environment, String system, String workload) throws Exception {
         requires(environment, system);
 
@@ -135,10 +140,9 @@ final class DiskFaultsIT {
     }
 
     /**
-     * The control run is the first case of {@link #verifiesEveryDiskFaultAndRecovers}, which differs only in leaving
+     * The control run is {@link #verifiesEveryDiskFaultOnEtcdAndRecovers}, which differs only in leaving
      * {@code unsafe-no-fsync} off.
      */
-    @Tag("smoke")
     @Test
     void detectsLostWritesWhenEtcdSkipsFsync() throws Exception {
         Requires.etcd();
