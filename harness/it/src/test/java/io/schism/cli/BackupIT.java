@@ -229,7 +229,16 @@ class BackupIT {
                     Duration.ofMillis(100),
                     Duration.ofMinutes(2));
         } finally {
+            // The reaper outlives the harness: it kills the nodes, and then writes the inventory of their data.
+            List<ProcessHandle> started = schism.descendants().toList();
             schism.destroyForcibly().waitFor();
+            // A zombie has no command.
+            Polling.until(
+                    done -> done,
+                    () -> started.stream()
+                            .noneMatch(process -> process.info().command().isPresent()),
+                    Duration.ofMillis(100),
+                    Duration.ofMinutes(1));
         }
 
         assertThat(read(console)).contains("running ");
