@@ -263,7 +263,7 @@ abstract class RecognitionFixture {
                 family,
                 new FaultPeriod.Reach(
                         targets,
-                        family.matches("pause|stutter|kill") ? targets : List.of(),
+                        family.matches("pause|freeze|stutter|kill") ? targets : List.of(),
                         family.equals("partition") ? List.of(List.of(node, "n1"), List.of("n1", node)) : List.of()),
                 new FaultPeriod.Timing(null, nanos(from), nanos(to), null, 0),
                 new FaultPeriod.MeasuredEffect(true, "", Map.of("n1", 9L, "n2", 9L, "n3", 9L)),

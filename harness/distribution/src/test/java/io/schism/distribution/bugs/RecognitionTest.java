@@ -67,6 +67,8 @@ class RecognitionTest extends RecognitionFixture {
         "ratis, 3.4.0,  linearizable, partition, ratis-linearizable-reads",
         "ratis, 3.4.0,  default,      partition, ratis-default-reads",
         "etcd, 3.5.16, linearizable, packet,    etcd-stale-linearizable-reads",
+        "etcd, 3.5.16, linearizable, freeze,    etcd-stale-linearizable-reads",
+        "etcd, 3.5.28, linearizable, freeze,    none",
         "etcd, 3.5.16, linearizable, partition, none",
         "etcd, 3.4.42, linearizable, packet,    none",
         "etcd, 3.5.28, linearizable, packet,    none",

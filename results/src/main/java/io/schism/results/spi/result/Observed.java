@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Immutable.
  *
  * @param checks the combined result of the checkers. A part that reports a cutoff or a stuck episode moves to the
- *     problems, and the others get their {@link #listedName}.
+ *     problems.
  * @param problems the most fundamental first
  * @param limits empty if the user has set none
  * @param declared the part of the {@link #scope} that only the harness knows; empty if it has declared none
@@ -47,30 +47,13 @@ public record Observed(
                                 all.removeIf(ofEarlierCheck -> ofEarlierCheck.kind() == found.kind());
                                 all.add(found);
                             },
-                            () -> checkers.add(part.withChecker(listedName(part))));
+                            () -> checkers.add(part));
         }
-        if (checks.parts().isEmpty()) {
-            checks = checks.withChecker(listedName(checks));
-        } else {
+        if (!checks.parts().isEmpty()) {
             checks = checkers.isEmpty() ? NO_CHECKS : checks.withParts(checkers);
         }
         problems = List.copyOf(all);
         avoided = List.copyOf(avoided);
-    }
-
-    /**
-     * Returns the name under which a checker's result is listed. Files list the scope, the limits and the problems among
-     * the checkers, so a user's result that could be taken for one of those has its {@link #distinctName}.
-     */
-    private static String listedName(CheckResult result) {
-        boolean taken = List.of(Scope.NAME, Assessment.LIMITS).contains(result.checker())
-                || Problem.listedAs(result, List.of()).isPresent();
-        return taken ? distinctName(result.checker()) : result.checker();
-    }
-
-    /** Returns a name for a checker that no entry of the harness has. */
-    public static String distinctName(String checker) {
-        return checker + "-checker";
     }
 
     /** Returns the result of some checkers, and nothing else. */

@@ -109,10 +109,13 @@ public final class CheckerList {
         List<Problem> problems = new ArrayList<>();
         Optional<CheckResult> scope = Optional.empty();
         Optional<MeasuredLimits> limits = Optional.empty();
-        for (CheckResult entry : listed) {
-            if (entry.checker().equals(Scope.NAME)) {
+        List<String> names = listed.stream().map(CheckResult::checker).toList();
+        for (int i = 0; i < listed.size(); i++) {
+            CheckResult entry = listed.get(i);
+            // These two follow the checkers, one of which may have the same name. A scope is never invalid.
+            if (i == names.lastIndexOf(Scope.NAME) && entry.verdict() != Verdict.INVALID) {
                 scope = Optional.of(entry);
-            } else if (entry.checker().equals(Assessment.LIMITS)) {
+            } else if (i == names.lastIndexOf(Assessment.LIMITS)) {
                 limits = Optional.of(limitsIn(entry));
             } else {
                 Problem.listedAs(entry, checkers).ifPresentOrElse(problems::add, () -> checkers.add(entry));

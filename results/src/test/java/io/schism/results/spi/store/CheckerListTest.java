@@ -14,7 +14,6 @@ import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeText;
-import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -84,20 +83,27 @@ class CheckerListTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"scope", "limits", "storage", "harness"})
-    void takesNoCheckerOfAUserForAnEntryOfTheHarness(String name, @TempDir Path path) {
+    @ValueSource(strings = {"scope", "limits"})
+    void keepsACheckerBesideTheEntryOfTheSameName(String name, @TempDir Path path) {
         RunDirectory directory = new RunDirectory(path);
         for (Verdict verdict : Verdict.values()) {
             CheckResult own = CheckResult.of(name, verdict, "mine", Map.of());
-            Observed run = Observed.of(CheckResult.compose("run", List.of(FINE, own)));
+            Observed run = Observed.of(CheckResult.compose("run", List.of(FINE, own)))
+                    .withScope(Scope.EMPTY)
+                    .withLimits(new MeasuredLimits("fast", Map.of(), false));
 
             directory.writeVerdict(Results.of(run), List.of());
 
-            Observed read = directory.readObserved().orElseThrow();
-            assertThat(read).isEqualTo(run);
-            assertThat(read.checkers()).map(CheckResult::reason).containsExactly("fine", "mine");
-            assertThat(read.failures()).noneMatch(Failure::exceedsLimit);
+            assertThat(directory.readObserved()).hasValue(run);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scope", "limits", "storage", "harness"})
+    void keepsTheViolationOfACheckerWithTheNameOfAnEntry(String name) {
+        CheckResult own = CheckResult.of(name, Verdict.INVALID, "mine", Map.of());
+
+        assertThat(read(own).failed()).isTrue();
     }
 
     @ParameterizedTest

@@ -70,9 +70,6 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                 .readChecks()
                 .map(stored -> stored.parts().stream()
                         .filter(replaced.negate())
-                        .filter(part -> ofHistory.stream()
-                                .noneMatch(checker ->
-                                        Observed.distinctName(checker.name()).equals(part.checker())))
                         .map(this::recheck)
                         .toList())
                 .orElseGet(this::withoutVerdict);
