@@ -11,9 +11,12 @@ import org.junit.jupiter.api.io.TempDirFactory;
 public final class InMemory implements TempDirFactory {
     private static final Path MEMORY = Path.of("/dev/shm");
 
+    /** A container has only 64 MB there by default. */
+    private static final long NEEDED_BYTES = 1L << 30;
+
     @Override
     public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context) throws IOException {
-        return Files.isWritable(MEMORY)
+        return Files.isWritable(MEMORY) && Files.getFileStore(MEMORY).getUsableSpace() >= NEEDED_BYTES
                 ? Files.createTempDirectory(MEMORY, "junit-")
                 : Files.createTempDirectory("junit-");
     }
