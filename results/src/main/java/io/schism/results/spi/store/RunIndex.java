@@ -143,7 +143,7 @@ public final class RunIndex {
             Entry entry = known.get(path);
             if (entry != null && entry.isCurrent()) {
                 present.put(path, entry);
-            } else if (Files.isDirectory(path, NOFOLLOW_LINKS) && RunStore.isRun(path)) {
+            } else if (Files.isDirectory(path, NOFOLLOW_LINKS) && RunStore.isRun(new RunDirectory(path))) {
                 present.put(path, new Entry(root, path));
                 changed = true;
             }

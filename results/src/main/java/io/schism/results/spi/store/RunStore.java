@@ -187,9 +187,9 @@ public final class RunStore {
                 parent + " holds " + MAX_RUNS_PER_SECOND + " runs called " + name + "; wait a second");
     }
 
-    /** Returns whether a directory holds a run. */
+    /** Returns whether a directory at any depth holds a run. A history alone may be a user's file beside the runs. */
     public static boolean isRun(Path directory) {
-        return isRun(new RunDirectory(directory));
+        return Files.isRegularFile(new RunDirectory(directory).infoFile());
     }
 
     static boolean isRun(RunDirectory run) {
