@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Says which faults were active at a violation, or that none was. */
+/** Says which faults were active at a violation. It knows only recorded ones, not those from outside Schism. */
 final class ActiveFaults {
     private static final int MAX_NAMED = 4;
 
@@ -23,12 +23,12 @@ final class ActiveFaults {
         List<Span> active = begun.stream().filter(span -> span.to >= time).toList();
         String when = " at the violation (" + Formats.timestamp(time) + ")";
         if (active.isEmpty()) {
-            return "No fault was active" + when
+            return "No recorded fault was active" + when
                     + begun.stream()
                             .max(Comparator.comparingLong(Span::to))
                             .map(last -> ". The last one, " + last.name + ", was healed at "
                                     + Formats.timestamp(last.to) + ".")
-                            .orElse(", and none had been injected.");
+                            .orElse(", and none came before it.");
         }
         return "Active" + when + ": "
                 + active.stream().limit(MAX_NAMED).map(Span::name).collect(Collectors.joining(", "))

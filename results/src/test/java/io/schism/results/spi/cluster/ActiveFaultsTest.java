@@ -12,9 +12,10 @@ class ActiveFaultsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
-            1  ; No fault was active at the violation (1.000 s), and none had been injected.
+            1  ; No recorded fault was active at the violation (1.000 s), and none came before it.
             8  ; Active at the violation (8.000 s): "partition n1,n2 | n3,n4,n5", "kill n4".
-            12 ; No fault was active at the violation (12.000 s). The last one, "kill n4", was healed at 11.000 s.
+            12 ; No recorded fault was active at the violation (12.000 s). The last one, "kill n4", \
+            was healed at 11.000 s.
             21 ; Active at the violation (21.000 s): "partition n3 | rest" (not verified).
             40 ; Active at the violation (40.000 s): "kill n1".
             """)
