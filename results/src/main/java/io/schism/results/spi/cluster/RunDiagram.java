@@ -132,7 +132,7 @@ public final class RunDiagram {
      */
     public String activeFaults() {
         OptionalLong time = violationTime(run);
-        return time.isEmpty() || run.info().inLockStep() ? "" : ActiveFaults.at(run, time.getAsLong());
+        return time.isEmpty() || run.info().inLockStep() ? "" : FaultsAtViolation.at(run, time.getAsLong());
     }
 
     /**

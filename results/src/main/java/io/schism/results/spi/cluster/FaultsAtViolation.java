@@ -9,13 +9,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Says which faults were active at a violation. It knows only recorded ones, not those from outside Schism. */
-final class ActiveFaults {
+final class FaultsAtViolation {
     private static final int MAX_NAMED = 4;
 
     /** A fault on the nodes or the application, from the start of its injection until it was healed. */
     private record Span(String name, long from, long to) {}
 
-    private ActiveFaults() {}
+    private FaultsAtViolation() {}
 
     /** Returns a sentence about a time of a run in real time, in nanoseconds since its start. */
     static String at(RunRecord run, long time) {

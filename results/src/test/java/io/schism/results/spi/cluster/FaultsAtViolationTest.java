@@ -7,7 +7,7 @@ import io.schism.results.spi.run.RunRecord;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ActiveFaultsTest {
+class FaultsAtViolationTest {
     private static final RunRecord RUN = SampleRuns.invalid(300);
 
     @ParameterizedTest
@@ -20,6 +20,6 @@ class ActiveFaultsTest {
             40 ; Active at the violation (40.000 s): "kill n1".
             """)
     void namesTheActiveFaultsOrSaysThatThereWasNone(long seconds, String sentence) {
-        assertThat(ActiveFaults.at(RUN, seconds * 1_000_000_000)).isEqualTo(sentence);
+        assertThat(FaultsAtViolation.at(RUN, seconds * 1_000_000_000)).isEqualTo(sentence);
     }
 }
