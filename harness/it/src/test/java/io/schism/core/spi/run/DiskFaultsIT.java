@@ -33,6 +33,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(900)
 final class DiskFaultsIT {
     private static final int MAX_RUNS = 6;
+
+    /** No other test has it. Mounts are told apart by the run's name, which is its start in seconds and its seed. */
+    private static final int SEED = 7301;
+
     private static final String DISK_FAULT_PLAN = String.join(
             "\n",
             // Faults that crash nodes come last: while two nodes restart, writes fail and no fault can be verified.
@@ -168,7 +172,7 @@ final class DiskFaultsIT {
                 .system(system)
                 .nodes(3)
                 .plan(file)
-                .seed(1)
+                .seed(SEED)
                 .runs(directory);
     }
 
