@@ -11,6 +11,7 @@ import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.ProcessExited;
 import io.schism.api.spi.event.RunEvent.ProcessStarting;
 import io.schism.api.spi.event.RunExtension;
+import io.schism.api.spi.storage.DeclaredStorage;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.Leadership;
@@ -104,6 +105,9 @@ final class Deployment implements AutoCloseable {
                 .filter(RunExtension.class::isInstance)
                 .map(RunExtension.class::cast)
                 .forEach(this::attach);
+        if (environment instanceof DeclaredStorage.Owner owner) {
+            owner.storage().attach(events);
+        }
         attach(protocol);
         run.events().addBacklog(protocol::behind);
         configuration.plugins().services(RunExtension.class).forEach(this::attach);
@@ -258,7 +262,8 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Starts polling the status of the nodes. Returns null if the system does not support {@link Replica}. */
-    @Nullable ReplicaWatch watchReplicas() {
+    @Nullable
+    ReplicaWatch watchReplicas() {
         return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(
                         system, environment(), events, configuration.get(TestKey.PRELOAD), configuration.sweeps())

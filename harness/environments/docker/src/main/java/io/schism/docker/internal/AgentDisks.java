@@ -81,6 +81,11 @@ final class AgentDisks implements DiskControl {
         agent.control.commit(node);
     }
 
+    /** See {@link io.schism.linux.spi.disk.NodeDisks#erase}. */
+    boolean erase(Node node) {
+        return agent.control.erase(node);
+    }
+
     /** Runs an action if a node is known to have stored nothing on its disk. */
     void ifEmpty(Node node, Runnable action) {
         agent.attempt(() -> {

@@ -487,6 +487,12 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         }
     }
 
+    /** Without a disk, the engine empties the directory by itself. */
+    @Override
+    boolean erase(Node node) {
+        return instrumentation.disks().map(disks -> disks.erase(node)).orElse(true);
+    }
+
     @Override
     public void signalDescendants(Node node, long pid, String signal) {
         tracers.signalDescendants(node, pid, signal);

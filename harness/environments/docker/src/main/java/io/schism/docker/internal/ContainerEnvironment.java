@@ -5,6 +5,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.InternalFailure;
 import io.schism.api.spi.event.RunExtension;
+import io.schism.api.spi.storage.DeclaredStorage;
 import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.base.spi.thread.DaemonThread;
@@ -55,7 +56,8 @@ import java.util.stream.Stream;
  * {@linkplain PeerProxy proxy} and the disks. Every resource carries the run's label, which {@link #close} and
  * {@code ./schism clean} use to remove it.
  */
-abstract class ContainerEnvironment implements Environment, Tappable, RunExtension, ContainerProcesses.Owner {
+abstract class ContainerEnvironment
+        implements Environment, Tappable, RunExtension, ContainerProcesses.Owner, DeclaredStorage.Owner {
     final DockerEngine engine;
     final DockerClient client;
     final Helpers helpers;
@@ -72,6 +74,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
     final Optional<PeerProxy> proxy;
 
     final Instrumentation instrumentation;
+    final DeclaredStorage storage = new DeclaredStorage(this::erase);
 
     /** Adds a note to the verdict and the report. */
     volatile Consumer<String> notes = note -> {};
@@ -193,6 +196,14 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
     public Optional<DiskControl> disks() {
         return instrumentation.diskControl();
     }
+
+    @Override
+    public DeclaredStorage storage() {
+        return storage;
+    }
+
+    /** Empties the data directory of a dead node, and returns whether that had data. */
+    abstract boolean erase(Node node);
 
     @Override
     public Optional<InternalFailure> internalFailure() {

@@ -183,6 +183,12 @@ final class ContainerProvisioning implements Provisioning {
         }
     }
 
+    /** Like {@link #wipe}, but unnoticed by the tap. Returns whether the node had data. */
+    boolean erase(Node node) {
+        return !runOnData(node, "ls -A " + ContainerFactory.DATA + " && rm -rf " + ContainerFactory.DATA + "/*")
+                .isBlank();
+    }
+
     @Override
     public String run(Node node, Path file, Function<String, List<String>> command) {
         LaunchSpec inImage = options.inImage().apply(new LaunchSpec(command.apply("/" + file.getFileName()), Map.of()));

@@ -128,6 +128,11 @@ public final class DockerEnvironment extends ContainerEnvironment {
     }
 
     @Override
+    boolean erase(Node node) {
+        return instrumentation.disks().map(disks -> disks.erase(node)).orElseGet(() -> containers.erase(node));
+    }
+
+    @Override
     public InetSocketAddress clientAddress(Node node) {
         return forwarded(node, DockerOptions.CLIENT_PORT);
     }

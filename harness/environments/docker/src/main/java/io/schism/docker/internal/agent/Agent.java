@@ -204,6 +204,11 @@ public final class Agent implements AgentControl {
     }
 
     @Override
+    public boolean erase(Node node) {
+        return disks.erase(node);
+    }
+
+    @Override
     public boolean isEmpty(Node node) {
         String[] files = backingDirectory(node).toFile().list();
         return files != null && files.length == 0;

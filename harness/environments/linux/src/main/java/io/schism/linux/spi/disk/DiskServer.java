@@ -198,6 +198,7 @@ public final class DiskServer {
                             volume.commit();
                             yield 0L;
                         }
+                        case "erase" -> String.valueOf(volume.erase());
                         case "power" -> encode(volume.losePower(PowerCut.parse(fields.get(2))));
                         case "tear" -> String.valueOf(volume.tear(Double.parseDouble(fields.get(2))));
                         case "lose" -> encode(volume.loseUnsynced(Double.parseDouble(fields.get(2))));

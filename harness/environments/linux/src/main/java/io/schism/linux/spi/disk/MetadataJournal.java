@@ -144,6 +144,15 @@ final class MetadataJournal {
         return undoFrom(entries.size() - (int) Math.round(share * entries.size()));
     }
 
+    /** Deletes everything on the volume, so that no power failure brings it back. */
+    synchronized void erase() throws IOException {
+        commit();
+        for (Path entry : DirectoryTree.entries(root)) {
+            deleteTree(entry);
+        }
+        byInode.clear();
+    }
+
     /** Deletes what the node has created, with everything in it. */
     private static void deleteTree(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {

@@ -293,6 +293,13 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         return Integer.parseInt(server().execute("tear " + node + " " + share));
     }
 
+    /**
+     * Empties the mounted disk of a dead node, and returns whether it had files. No impairment, listener or tap notices.
+     */
+    public boolean erase(Node node) {
+        return execute("erase " + node) > 0;
+    }
+
     /** See {@link Tappable#journal}. */
     public Tappable.Journal journal(Pattern paths) throws IOException {
         if (mounts.isEmpty()) {

@@ -124,6 +124,18 @@ final class Volume {
         }
     }
 
+    /** Deletes everything, whatever the impairments, and returns the number of regular files. */
+    int erase() throws IOException {
+        volumeLock.writeLock().lock();
+        try {
+            int files = regularFiles().size();
+            journal.erase();
+            return files;
+        } finally {
+            volumeLock.writeLock().unlock();
+        }
+    }
+
     /** See {@link NodeDisks#losePower}. */
     Loss losePower(PowerCut cut) throws IOException {
         volumeLock.writeLock().lock();
