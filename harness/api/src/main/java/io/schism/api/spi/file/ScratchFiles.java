@@ -35,6 +35,13 @@ public final class ScratchFiles {
         return file;
     }
 
+    /** Like {@link #directory(String)}, for a directory that is removed when the JVM exits. */
+    static Path directoryUntilExit(String kind) throws IOException {
+        Path directory = directory(kind);
+        AtExit.FILES.add(directory);
+        return directory;
+    }
+
     private static final class AtExit {
         static final Queue<Path> FILES = new ConcurrentLinkedQueue<>();
 

@@ -24,8 +24,8 @@ public interface ImageStore {
         ImageStore images(Consumer<String> progress);
 
         /**
-         * Checks a Compose file, builds or pulls its images, and finds its nodes with a trial start. A process makes
-         * that start only once for the same file, images and arguments.
+         * Checks a Compose file, builds or pulls its images, and finds its nodes with a trial start. That start reports
+         * its progress on standard error, and is not repeated for the same files, images and arguments.
          *
          * @param nodes the value of {@code --compose-nodes}; empty to infer them
          * @param helperImage the value of {@code --helper-image}

@@ -11,7 +11,6 @@ import java.util.Set;
  * A {@link DatabaseProvider} whose servers report the cluster that they belong to. Schism asks them to find the nodes
  * among the services of a Compose file. Implementations must be thread-safe.
  */
-@FunctionalInterface
 public interface ClusterIdentity {
     /**
      * What a server reports about itself.
@@ -31,4 +30,10 @@ public interface ClusterIdentity {
      *     that starts with the server's name, as in {@code requires a user; set ...}.
      */
     Optional<Member> identify(InetSocketAddress address, Duration timeout);
+
+    /**
+     * Returns the credentials and settings with which {@link #identify} asks, by name. A value may be the path of a
+     * file. Schism reuses a response only while they are the same, and does not store them.
+     */
+    Map<String, String> askedWith();
 }

@@ -309,7 +309,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         if (!Polling.until(done -> done, () -> hasSettled(node), POLL_INTERVAL, LISTEN_TIMEOUT)) {
             throw new EnvironmentException(node + " accepts no connections on port "
                     + containers.clientPort(node).orElse(0) + " after " + LISTEN_TIMEOUT.toSeconds()
-                    + " s; make it listen on 0.0.0.0, or name its port with --compose-nodes SERVICE:PORT"
+                    + " s, or only while its start script is busy; make it listen on 0.0.0.0, or name its port with --compose-nodes SERVICE:PORT"
                     + ContainerLogs.forError(client, sidecar(node).container()));
         }
     }
@@ -337,10 +337,15 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         }
         OptionalInt port = containers.clientPort(node);
         return port.isEmpty()
-                || accepts(
+                || serves(
+                        node,
                         proxy.isEmpty() ? clients : sidecar,
                         addresses.values().iterator().next(),
                         port.getAsInt());
+    }
+
+    private boolean serves(Node node, Sidecar from, String address, int port) {
+        return containers.serves(node, sidecar(node).container(), () -> accepts(from, address, port));
     }
 
     private static boolean accepts(Sidecar from, String address, int port) {
@@ -419,7 +424,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
             var _ = Polling.until(
                     done -> done,
                     () -> !start.equals(starting.get(node))
-                            || accepts(holder, holder.addresses().get(0), port),
+                            || serves(node, holder, holder.addresses().get(0), port),
                     ROUTE_INTERVAL,
                     LISTEN_TIMEOUT);
         } catch (FaultException e) {

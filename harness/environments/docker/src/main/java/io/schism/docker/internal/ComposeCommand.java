@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import shaded.schism.tools.jackson.core.JacksonException;
 import shaded.schism.tools.jackson.databind.JsonNode;
 import shaded.schism.tools.jackson.databind.node.MissingNode;
@@ -32,6 +33,9 @@ import shaded.schism.tools.jackson.databind.node.ObjectNode;
 final class ComposeCommand {
     static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String LABEL = "com.docker.compose.";
+
+    /** How Compose is started. Empty until it has been found. */
+    private static List<String> program = List.of();
 
     /** The commands that act on the engine. None removes anything, because Compose would go by names. */
     enum Action {
@@ -98,8 +102,10 @@ final class ComposeCommand {
                     .orElseThrow(() -> new UsageException(file + " is not a valid Compose file: " + error));
             // Compose omits "internal: false" from the model. Without interpolation it keeps that, also from included
             // files, but only since version 2.25, and only if no included or extended path has a variable.
-            command.command().add("--no-interpolate");
-            parse(Subprocess.run(TIMEOUT, command)).ifPresent(written -> restoreInternal(model, written));
+            if (Stream.of("internal", "include", "extends").anyMatch(TextFiles.read(file)::contains)) {
+                command.command().add("--no-interpolate");
+                parse(Subprocess.run(TIMEOUT, command)).ifPresent(written -> restoreInternal(model, written));
+            }
             restoreInternal(model, asWritten(file));
             return new ComposeModel(file, model);
         } catch (IOException e) {
@@ -200,18 +206,23 @@ final class ComposeCommand {
     }
 
     private static ProcessBuilder command(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        if (SearchPath.find("docker").isPresent()
-                && Subprocess.run(TIMEOUT, "docker", "compose", "version").exitCode() == 0) {
-            command.addAll(List.of("docker", "compose"));
-        } else {
-            command.add(SearchPath.find("docker-compose")
-                    .orElseThrow(() -> new EnvironmentException(
-                            "--compose needs Docker Compose 2 or later; install docker compose or docker-compose"))
-                    .toString());
-        }
+        List<String> command = new ArrayList<>(program());
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectErrorStream(true);
+    }
+
+    private static synchronized List<String> program() throws IOException {
+        if (program.isEmpty()) {
+            boolean plugin = SearchPath.find("docker").isPresent()
+                    && Subprocess.run(TIMEOUT, "docker", "compose", "version").exitCode() == 0;
+            program = plugin
+                    ? List.of("docker", "compose")
+                    : List.of(SearchPath.find("docker-compose")
+                            .orElseThrow(() -> new EnvironmentException("--compose needs Docker Compose 2 or later;"
+                                    + " install docker compose or docker-compose"))
+                            .toString());
+        }
+        return program;
     }
 
     private static String lastLine(Subprocess.Result result) {

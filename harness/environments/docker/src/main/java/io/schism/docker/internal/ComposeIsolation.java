@@ -74,7 +74,7 @@ final class ComposeIsolation {
     }
 
     /** Returns the paths of this machine that a service and its hooks mount, also as secrets and configs. */
-    private List<File> mountedPaths(JsonNode service) {
+    List<File> mountedPaths(JsonNode service) {
         List<File> paths = new ArrayList<>();
         for (JsonNode container : ComposeModel.withHooks(service)) {
             ComposeMounts.binds(container).forEach(mount -> paths.add(ComposeMounts.source(mount)));

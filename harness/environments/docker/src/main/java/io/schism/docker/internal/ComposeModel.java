@@ -108,6 +108,21 @@ final class ComposeModel {
                 : service(name).path("image").asString("");
     }
 
+    /** Returns the images that the hooks of a service name, and those that it mounts. */
+    List<String> furtherImages(String name) {
+        return withHooks(service(name)).stream()
+                .flatMap(container -> Stream.concat(
+                        Stream.of(container.path("image")),
+                        container
+                                .path("volumes")
+                                .valueStream()
+                                .filter(mount -> mount.path("type").asString("").equals("image"))
+                                .map(mount -> mount.path("source"))))
+                .filter(image -> image.isString() && !image.equals(service(name).path("image")))
+                .map(JsonNode::stringValue)
+                .toList();
+    }
+
     boolean hasOwnNetworks(String name) {
         return !service(name).has("network_mode");
     }
@@ -329,14 +344,28 @@ final class ComposeModel {
         return names.stream().mapToInt(this::replicas).sum();
     }
 
+    /** Returns the files of a service's {@code env_file}, unless Compose has put their content into the model. */
+    List<File> variableFiles(String name) {
+        return service(name)
+                .path("env_file")
+                .valueStream()
+                .map(ComposeModel::variableFile)
+                .toList();
+    }
+
+    private static File variableFile(JsonNode entry) {
+        return new File(entry.path("path").asString(entry.asString("")));
+    }
+
     /** Returns the files that a service requires with {@code env_file}, but that do not exist. */
     List<String> missingVariableFiles(String name) {
         return service(name)
                 .path("env_file")
                 .valueStream()
                 .filter(entry -> entry.path("required").asBoolean(true))
-                .map(entry -> entry.path("path").asString(entry.asString("")))
-                .filter(path -> !new File(path).exists())
+                .map(ComposeModel::variableFile)
+                .filter(file -> !file.exists())
+                .map(File::getPath)
                 .toList();
     }
 

@@ -25,6 +25,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
@@ -40,6 +42,7 @@ final class ComposeProject implements UserContainers {
     private final List<ServerOption> options;
     private final Consumer<String> progress;
     private final Map<Node, Instance> instances = new LinkedHashMap<>();
+    private final Map<Node, StartScript> scripts = new ConcurrentHashMap<>();
 
     private ComposeProject(
             NodeSelection.Result selection, List<ServerOption> options, List<Node> nodes, Consumer<String> progress) {
@@ -212,6 +215,15 @@ final class ComposeProject implements UserContainers {
     }
 
     @Override
+    public boolean serves(Node node, String container, BooleanSupplier accepts) {
+        OptionalInt expected = selection.observation(replica(node)).processes();
+        return expected.isEmpty()
+                ? accepts.getAsBoolean()
+                : scripts.computeIfAbsent(node, any -> new StartScript(expected, System::nanoTime))
+                        .serves(() -> ProcessTree.of(DockerEngine.connect().client(), container), accepts);
+    }
+
+    @Override
     public boolean isNeeded(Node service) {
         return selection.needed().contains(service(service));
     }
@@ -265,6 +277,10 @@ final class ComposeProject implements UserContainers {
         }
         up(prepared, List.of());
         services.replaceAll((node, service) -> container(service));
+        for (Node node : nodes()) {
+            // The nodes are awaited in turn, but their scripts can be timed together.
+            var _ = serves(node, Objects.requireNonNull(services.get(node)), () -> false);
+        }
         return services;
     }
 

@@ -3,6 +3,7 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import io.schism.api.spi.system.ClusterIdentity;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.UsageException;
 import io.schism.docker.internal.TrialStartResult.Connection;
 import io.schism.docker.internal.TrialStartResult.Identity;
@@ -18,9 +19,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BiFunction;
 
@@ -42,6 +45,19 @@ final class ContainerObserver implements AutoCloseable {
 
     /** The last refusal of each port, the likeliest port first. */
     private final Map<Replica, Map<Integer, String>> refusals = new HashMap<>();
+
+    /** The start scripts of the containers that have listened on a client port, by container and start time. */
+    private final Map<String, Script> scripts = new HashMap<>();
+
+    private final Map<Replica, Deadline> starting = new LinkedHashMap<>();
+    private final Set<Replica> unfinished = new LinkedHashSet<>();
+
+    private static final class Script {
+        final StartScript progress = new StartScript(OptionalInt.empty(), System::nanoTime);
+        final Deadline deadline = Deadline.after(StartScript.TIMEOUT);
+        boolean awaited = true;
+        OptionalInt processes = OptionalInt.empty();
+    }
 
     private record Asker(ClusterIdentity system, Sidecar clients, PortForwarder tunnel) {}
 
@@ -76,8 +92,10 @@ final class ContainerObserver implements AutoCloseable {
         List<TrialStartResult> seen = new ArrayList<>();
         containers.forEach((replica, id) -> {
             ContainerState state = client.inspectContainerCmd(id).exec().getState();
+            String start = id + state.getStartedAt();
+            starting.remove(replica);
             SocketTable sockets = "running".equals(state.getStatus())
-                    ? sockets(replica, id, id + state.getStartedAt())
+                    ? withoutTemporaryServer(replica, id, start, sockets(replica, id, start))
                     : SocketTable.EMPTY;
             Set<Connection> opened = connections.computeIfAbsent(replica, any -> new HashSet<>());
             for (InetSocketAddress remote : sockets.outgoing()) {
@@ -100,9 +118,46 @@ final class ContainerObserver implements AutoCloseable {
                     Set.copyOf(opened),
                     Optional.ofNullable(identities.get(replica)),
                     DataFinder.NOTHING,
-                    identities.containsKey(replica) ? Optional.empty() : refusal(replica, sockets.listening())));
+                    identities.containsKey(replica) ? Optional.empty() : refusal(replica, sockets.listening()),
+                    Optional.ofNullable(scripts.get(start))
+                            .map(script -> script.processes)
+                            .orElse(OptionalInt.empty())));
         });
         return seen;
+    }
+
+    /** Hides the ports of a server until a look after the one that finds its {@link StartScript} done. */
+    private SocketTable withoutTemporaryServer(Replica replica, String container, String start, SocketTable sockets) {
+        if (clientPorts.apply(replica.service(), sockets.listening()).stream()
+                .anyMatch(sockets.listening()::contains)) {
+            scripts.computeIfAbsent(start, any -> new Script());
+        }
+        Script script = scripts.get(start);
+        if (script == null || !script.awaited) {
+            return sockets;
+        }
+        boolean done = script.progress.isDone(ProcessTree.of(client, container));
+        if (done || script.deadline.passed()) {
+            script.awaited = false;
+            forgetAnswers();
+            if (done) {
+                script.processes = OptionalInt.of(script.progress.processes());
+            } else {
+                unfinished.add(replica);
+            }
+        }
+        starting.put(replica, script.deadline);
+        return new SocketTable(Set.of(), sockets.outgoing());
+    }
+
+    /** Returns the containers whose servers the last look has hidden, and when it will stop waiting for each. */
+    Map<Replica, Deadline> startingScripts() {
+        return starting;
+    }
+
+    /** Returns the containers whose start scripts were not done in time. */
+    Set<Replica> unfinishedScripts() {
+        return unfinished;
     }
 
     /** Ignores other ports if an expected one is open: that may only lack a quorum, while the peer port refuses. */

@@ -20,6 +20,8 @@ final class LeftOut {
     /** The services that the file itself rules out. */
     private final Set<String> refused;
 
+    private boolean failures;
+
     /** Starts with the services that have {@linkplain ComposeIsolation#obstacles obstacles}. May refuse the file. */
     LeftOut(ComposeModel model) {
         this.model = model;
@@ -60,6 +62,17 @@ final class LeftOut {
         model.services().stream()
                 .filter(other -> model.withDependencies(List.of(other)).contains(service))
                 .forEach(other -> reasons.putIfAbsent(other, "depends on " + service));
+    }
+
+    /** Returns whether a service is left out because of what it did once started, which may differ the next time. */
+    boolean hasFailures() {
+        return failures;
+    }
+
+    /** Like {@link #add}, for a service that has failed in the trial start. */
+    void addFailed(String service, String reason, String cause) {
+        failures = true;
+        add(service, reason, cause);
     }
 
     boolean contains(String service) {

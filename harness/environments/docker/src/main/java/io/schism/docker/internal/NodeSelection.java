@@ -267,6 +267,15 @@ final class NodeSelection {
                 || (askable ? clusters.stream().allMatch(it -> it.size() >= declaredSize(it)) : clusters.size() == 1);
     }
 
+    /** Returns the containers that have yet to serve, or else all servers, which may have yet to find each other. */
+    List<Replica> awaited(List<TrialStartResult> seen) {
+        List<TrialStartResult> silent =
+                seen.stream().filter(it -> it.running() && isAwaited(it)).toList();
+        return (silent.isEmpty() ? seen.stream().filter(this::isCandidate) : silent.stream())
+                .map(TrialStartResult::replica)
+                .toList();
+    }
+
     private boolean isAwaited(TrialStartResult container) {
         String service = container.service();
         if (askable) {

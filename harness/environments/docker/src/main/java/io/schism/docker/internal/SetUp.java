@@ -2,7 +2,6 @@ package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
-import com.github.dockerjava.api.exception.DockerException;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.nemesis.Polling;
 import java.time.Duration;
@@ -10,8 +9,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -25,9 +22,6 @@ final class SetUp {
     /** How long a service may take that is known to be a job. */
     static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private static final Pattern IDLE =
-            Pattern.compile("(\\S*/)?(sleep (inf\\w*|\\d{4,}|\\d+[hd])|tail -[fF] /dev/null)");
-    private static final Pattern PARENT = Pattern.compile("(?s)(\\S*/)?(\\w*sh|tini|\\w+-init)(\\s.*)?");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     enum Progress {
@@ -64,24 +58,6 @@ final class SetUp {
         }
     }
 
-    /** Returns whether the command lines of a container's processes show that it will do nothing more. */
-    static boolean idles(List<String> commands) {
-        return commands.stream().anyMatch(IDLE.asMatchPredicate())
-                && commands.stream().allMatch(IDLE.asMatchPredicate().or(PARENT.asMatchPredicate()));
-    }
-
-    private boolean idles(String container) {
-        try {
-            return idles(
-                    Stream.ofNullable(client.topContainerCmd(container).exec().getProcesses())
-                            .flatMap(Stream::of)
-                            .map(columns -> columns[columns.length - 1])
-                            .toList());
-        } catch (DockerException notRunning) {
-            return false;
-        }
-    }
-
     /** Returns how far all containers of a service are. One that the engine will restart is running. */
     Progress progress(String service) {
         List<String> containers = compose.containers(service);
@@ -90,7 +66,9 @@ final class SetUp {
             return Progress.FAILED;
         }
         boolean done = states.stream().allMatch(state -> "exited".equals(state.getStatus()))
-                || (mayIdle.test(service) && containers.stream().allMatch(this::idles));
+                || (mayIdle.test(service)
+                        && containers.stream()
+                                .allMatch(id -> ProcessTree.of(client, id).idles()));
         return done && !containers.isEmpty() ? Progress.DONE : Progress.RUNNING;
     }
 

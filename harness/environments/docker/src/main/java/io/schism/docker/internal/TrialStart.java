@@ -5,6 +5,7 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import com.github.dockerjava.api.exception.DockerException;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.CommandScope;
 import io.schism.api.spi.system.ClusterIdentity;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
@@ -14,15 +15,20 @@ import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
-import java.io.File;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -51,12 +57,14 @@ final class TrialStart {
     private final LeftOut leftOut;
     private final ComposeCommand compose;
     private final String helperImage;
+    private final TrialStartWaits waits;
 
     private TrialStart(ComposeModel model, NodeSelection selection, Optional<String> helperBase) {
         this.selection = selection;
         this.leftOut = selection.leftOut;
         this.compose = new ComposeCommand(model.file());
-        this.helperImage = engine.sidecarImage(helperBase, line -> {});
+        this.helperImage = engine.sidecarImage(helperBase, CommandScope::announce);
+        this.waits = new TrialStartWaits(CommandScope::announce, id -> ProcessTree.isWorking(client, id));
     }
 
     /** See {@link io.schism.api.spi.image.ImageStore.Provider#readCompose}. Thread-safe. */
@@ -67,20 +75,19 @@ final class TrialStart {
         NodeSelection selection = new NodeSelection(
                 model, named, system.name(), TestDefaults.of(system).defaultClientPort(), identity.isPresent());
         TrialStart trial = new TrialStart(model, selection, helperBase);
-        List<String> images = trial.provideImages();
-        ObjectNode content = new ComposeIsolation(trial.leftOut.rest()).isolated(Map.of(), trial.helperImage);
-        List<File> copied = new ComposeMounts(trial.leftOut.rest()).copiedFiles();
-        return InheritedTrials.reuseOr(
-                List.of(model.file().toAbsolutePath().normalize(), content, copied, images, named, system.name()),
-                model,
-                () -> trial.run(identity));
+        try (TrialStartWaits _ = trial.waits) {
+            trial.provideImages();
+            return TrialStartCache.ofUser()
+                    .reuseOr(trial.key(named, system, identity), model, () -> trial.run(identity));
+        }
     }
 
-    /** Builds or pulls the images, and returns their IDs. Compose pulls with the user's registry credentials. */
-    private List<String> provideImages() {
+    /** Builds or pulls the images. Compose pulls with the user's registry credentials. */
+    private void provideImages() {
         ComposeModel model = leftOut.rest();
         ObjectNode project = isolated();
         for (String service : model.services().stream().filter(model::isBuilt).toList()) {
+            waits.begin("building the image of " + service, ComposeCommand.TIMEOUT);
             compose.run(project, ComposeCommand.TIMEOUT, Action.BUILD, List.of(service))
                     .ifPresent(error -> leftOut.add(service, "cannot be built (" + error + ")", ""));
         }
@@ -88,6 +95,7 @@ final class TrialStart {
         for (String service : model.services()) {
             String image = model.image(service);
             if (!leftOut.contains(service) && !engine.contains(image)) {
+                waits.begin("pulling " + image, ComposeCommand.TIMEOUT);
                 pulls.computeIfAbsent(
                                 image,
                                 any -> compose.run(project, ComposeCommand.TIMEOUT, Action.PULL, List.of(service)))
@@ -95,11 +103,44 @@ final class TrialStart {
                                 error -> leftOut.add(service, "cannot pull image " + image + " (" + error + ")", ""));
             }
         }
+        waits.end();
         selection.requireExpected();
-        return leftOut.rest().services().stream()
-                .map(service -> String.valueOf(
-                        client.inspectImageCmd(model.image(service)).exec().getId()))
-                .toList();
+    }
+
+    /** An adapter that cannot be asked adds only its name and port, so that editing it costs no trial. */
+    private TrialStartKey key(List<String> named, DatabaseProvider system, Optional<ClusterIdentity> identity) {
+        ComposeModel model = leftOut.rest();
+        List<String> facts = new ArrayList<>(List.of(
+                system.name(),
+                TestDefaults.of(system).defaultClientPort().toString(),
+                named.toString(),
+                leftOut.notes().toString(),
+                engine.description(),
+                imageId(helperImage)));
+        for (String service : model.services()) {
+            facts.add(model.isBuilt(service) ? imageContent(model.image(service)) : imageId(model.image(service)));
+            model.furtherImages(service).forEach(image -> facts.add(engine.contains(image) ? imageId(image) : ""));
+        }
+        return TrialStartKey.of(
+                model,
+                facts,
+                identity.map(ClusterIdentity::askedWith).orElse(Map.of()),
+                identity.isPresent() ? List.of(TrialStart.class, system.getClass()) : List.of(TrialStart.class));
+    }
+
+    private String imageId(String image) {
+        return String.valueOf(client.inspectImageCmd(image).exec().getId());
+    }
+
+    /** Every build yields a new ID, because Compose labels the image with the project, whose name is new. */
+    private String imageContent(String image) {
+        Map<String, Object> details = client.inspectImageCmd(image).exec().getRawValues();
+        Map<Object, Object> config = new TreeMap<>();
+        if (details.get("Config") instanceof Map<?, ?> all) {
+            config.putAll(all);
+            config.keySet().removeAll(List.of("Labels", "Image", "Hostname")); // the last two are of the previous step
+        }
+        return details.get("RootFS") == null ? imageId(image) : details.get("RootFS") + " " + config;
     }
 
     private ObjectNode isolated() {
@@ -109,12 +150,15 @@ final class TrialStart {
         return project;
     }
 
-    private NodeSelection.Result run(Optional<ClusterIdentity> identity) {
+    private TrialStartCache.Outcome run(Optional<ClusterIdentity> identity) {
+        CommandScope.announce(
+                TrialStartWaits.PREFIX + "starting " + leftOut.rest().file() + " to find its nodes");
         Thread cleanup = new Thread(() -> new DockerCleanup(engine).removeOwn(run), "schism-trial-cleanup");
         Runtime.getRuntime().addShutdownHook(cleanup);
         try {
             startServices();
             Map<Replica, String> containers = containers();
+            waits.end();
             try (ContainerObserver observer = new ContainerObserver(
                     client, new Helpers(client, run, helperImage), containers, identity, selection::ports)) {
                 List<TrialStartResult> seen = awaitCluster(observer, containers).stream()
@@ -122,8 +166,18 @@ final class TrialStart {
                         .toList();
                 containers.forEach(
                         (replica, id) -> leaveOutIfFailed(replica.service(), id, selection.lacksMembers(seen)));
-                return selection.decide(
+                NodeSelection.Result result = selection.decide(
                         seen, replica -> ContainerLogs.forError(client, containers.getOrDefault(replica, "")));
+                return new TrialStartCache.Outcome(
+                        result.withNotes(observer.unfinishedScripts().stream()
+                                .map(Replica::service)
+                                .distinct()
+                                .filter(result.ports()::containsKey)
+                                .map(service -> "the start script of " + service + " keeps starting programs, so its"
+                                        + " first server is taken for the node; if that one is temporary, exec the"
+                                        + " real one within a minute")
+                                .toList()),
+                        waits.areConclusive() && !leftOut.hasFailures());
             }
         } catch (DockerException | FaultException e) {
             throw new EnvironmentException(
@@ -135,6 +189,7 @@ final class TrialStart {
                     ? new EnvironmentException(e.getMessage() + CLOSED, e)
                     : e;
         } finally {
+            waits.end();
             new DockerCleanup(engine).removeOwn(run);
             try {
                 Runtime.getRuntime().removeShutdownHook(cleanup);
@@ -147,6 +202,7 @@ final class TrialStart {
     /** Compose gives up at the first failure, so repeats the start without the services that have caused it. */
     private void startServices() {
         while (true) {
+            waits.begin("waiting for Compose to start the services", START_TIMEOUT);
             Optional<String> error = compose.run(isolated(), START_TIMEOUT, Action.UP, List.of());
             if (error.isEmpty()) {
                 return;
@@ -174,7 +230,7 @@ final class TrialStart {
         List<String> containers = compose.containers(service);
         if (containers.isEmpty() && model.replicas(service) > 0) {
             compose.run(project, START_TIMEOUT, Action.CREATE, List.of(service))
-                    .ifPresent(reason -> leftOut.add(service, "cannot be created (" + reason + ")", ""));
+                    .ifPresent(reason -> leftOut.addFailed(service, "cannot be created (" + reason + ")", ""));
         }
         boolean timedOut = error.equals(ComposeCommand.timeoutError(START_TIMEOUT));
         for (String container : containers) {
@@ -188,13 +244,13 @@ final class TrialStart {
             leaveOutIfFailed(service, container, blamed);
             if (blamed && !"healthy".equals(health)) {
                 model.waitingFor(service, "service_healthy")
-                        .forEach(waiting ->
-                                leftOut.add(waiting, "waits for " + service + ", which does not become healthy", log));
+                        .forEach(waiting -> leftOut.addFailed(
+                                waiting, "waits for " + service + ", which does not become healthy", log));
             }
             if (blamed || error.contains("\"" + service + "\"")) {
                 model.waitingFor(service, "service_completed_successfully")
                         .forEach(waiting ->
-                                leftOut.add(waiting, "waits for " + service + ", which does not complete", log));
+                                leftOut.addFailed(waiting, "waits for " + service + ", which does not complete", log));
             }
         }
     }
@@ -204,10 +260,10 @@ final class TrialStart {
         ContainerState state = client.inspectContainerCmd(container).exec().getState();
         String error = Objects.requireNonNullElse(state.getError(), "").strip();
         if (!error.isEmpty()) {
-            leftOut.add(service, "cannot start (" + error + ")", "");
+            leftOut.addFailed(service, "cannot start (" + error + ")", "");
         } else if (("exited".equals(state.getStatus()) || (evenIfRestarting && "restarting".equals(state.getStatus())))
                 && !Objects.equals(state.getExitCodeLong(), 0L)) {
-            leftOut.add(
+            leftOut.addFailed(
                     service, "exits with status " + state.getExitCodeLong(), ContainerLogs.cause(client, container));
         }
     }
@@ -230,9 +286,17 @@ final class TrialStart {
         Deadline deadline = Deadline.after(SERVE_TIMEOUT);
         Deadline quiet = Deadline.after(QUIET_TIME);
         CrashLoops loops = new CrashLoops();
+        Deadline last = Deadline.after(SERVE_TIMEOUT.plus(StartScript.TIMEOUT));
+        TrialStartWaits.Wait wait = waits.begin("waiting for the servers", SERVE_TIMEOUT);
+        Set<Replica> unfinished = Set.copyOf(observer.unfinishedScripts());
         List<TrialStartResult> seen = observer.observe();
-        while (!selection.isSettled(seen) && !deadline.passed()) {
+        while (observer.startingScripts().isEmpty()
+                ? !selection.isSettled(seen) && !deadline.passed()
+                : !last.passed()) {
             leaveOutCrashed(seen, containers, loops);
+            Map<Replica, Deadline> scripts = observer.startingScripts();
+            List<Replica> awaited = selection.awaited(seen);
+            wait.sample(ids(awaited, containers));
             List<TrialStartResult> expected = seen.stream()
                     .filter(it -> selection.isExpected(it.service()))
                     .toList();
@@ -245,19 +309,47 @@ final class TrialStart {
             }
             boolean slow =
                     incomplete && silent.stream().anyMatch(it -> it.listening().isEmpty());
-            if (selection.hasCandidates(seen) && selection.starting(seen).isEmpty() && !slow && quiet.passed()) {
+            boolean optional =
+                    selection.hasCandidates(seen) && selection.starting(seen).isEmpty() && !slow && scripts.isEmpty();
+            if (optional && quiet.passed()) {
                 break;
             }
-            if (!Polling.sleep(POLL_INTERVAL)) {
-                throw new EnvironmentException("the trial start was interrupted");
+            if (scripts.isEmpty()) {
+                wait.describe(
+                        "waiting for " + names(awaited) + " to serve as members of a cluster",
+                        (optional ? quiet : deadline).remaining());
+            } else {
+                wait.describe(
+                        "waiting for the start script of " + names(scripts.keySet()) + " to reach its real server",
+                        scripts.values().stream()
+                                .map(Deadline::remaining)
+                                .max(Comparator.naturalOrder())
+                                .orElseThrow());
             }
+            pause();
             List<TrialStartResult> next = observer.observe();
             if (!next.equals(seen)) {
                 quiet = Deadline.after(QUIET_TIME);
             }
             seen = next;
         }
+        if (!selection.isSettled(seen)) {
+            wait.giveUp(ids(selection.awaited(seen), containers));
+        }
+        wait.giveUp(ids(
+                observer.unfinishedScripts().stream()
+                        .filter(replica -> !unfinished.contains(replica))
+                        .toList(),
+                containers));
         return observer.observe(); // asking a proxy makes it connect
+    }
+
+    private static List<String> ids(List<Replica> replicas, Map<Replica, String> containers) {
+        return replicas.stream().map(containers::get).toList();
+    }
+
+    private static String names(Collection<Replica> replicas) {
+        return replicas.stream().map(Replica::service).distinct().collect(Collectors.joining(", "));
     }
 
     /** Leaves out the expected nodes that have exited or keep doing so, and throws if too few remain. */
@@ -307,14 +399,29 @@ final class TrialStart {
         ComposeModel model = leftOut.rest();
         SetUp setUp = new SetUp(client, model, compose, selection::mayConfigure);
         Deadline undeclared = Deadline.after(SetUp.TRIAL_TIMEOUT);
-        List<TrialStartResult> seen = Polling.until(
-                now -> model.services().stream()
-                        .filter(service -> selection.mayBeJob(service) && !listens(service, now))
-                        .filter(service -> selection.isDeclaredJob(service) || !undeclared.passed())
-                        .noneMatch(service -> setUp.progress(service) == SetUp.Progress.RUNNING),
-                observer::observe,
-                POLL_INTERVAL,
-                SetUp.TIMEOUT);
+        Deadline declared = Deadline.after(SetUp.TIMEOUT);
+        TrialStartWaits.Wait wait = waits.begin("waiting for the set-up services", SetUp.TRIAL_TIMEOUT);
+        List<TrialStartResult> seen;
+        while (true) {
+            List<TrialStartResult> now = observer.observe();
+            seen = now;
+            List<String> running = model.services().stream()
+                    .filter(service -> selection.mayBeJob(service) && !listens(service, now))
+                    .filter(service -> setUp.progress(service) == SetUp.Progress.RUNNING)
+                    .toList();
+            List<String> ids = running.stream()
+                    .flatMap(service -> compose.containers(service).stream())
+                    .toList();
+            Deadline deadline = running.stream().anyMatch(selection::isDeclaredJob) ? declared : undeclared;
+            if (running.isEmpty() || deadline.passed()) {
+                wait.giveUp(ids);
+                break;
+            }
+            wait.describe(
+                    "waiting to see whether " + String.join(", ", running) + " will finish", deadline.remaining());
+            wait.sample(ids);
+            pause();
+        }
         for (String service : model.services()) {
             if (setUp.progress(service) == SetUp.Progress.DONE) {
                 selection.jobs.add(service);
@@ -328,6 +435,12 @@ final class TrialStart {
         return seen;
     }
 
+    private static void pause() {
+        if (!Polling.sleep(POLL_INTERVAL)) {
+            throw new EnvironmentException("the trial start was interrupted");
+        }
+    }
+
     private static boolean listens(String service, List<TrialStartResult> seen) {
         return seen.stream()
                 .anyMatch(it -> it.service().equals(service) && !it.listening().isEmpty());
@@ -338,10 +451,18 @@ final class TrialStart {
             return container;
         }
         String id = Objects.requireNonNull(ids.get(container.replica()));
-        return container.withData(Polling.until(
+        TrialStartWaits.Wait wait = waits.begin("waiting for " + container.service() + " to store data", DATA_TIMEOUT);
+        DataFinder data = Polling.until(
                 found -> found.likeliest().isPresent(),
-                () -> DataFinder.inspect(client, id),
+                () -> {
+                    wait.sample(List.of(id));
+                    return DataFinder.inspect(client, id);
+                },
                 POLL_INTERVAL,
-                DATA_TIMEOUT));
+                DATA_TIMEOUT);
+        if (data.likeliest().isEmpty()) {
+            wait.giveUp(List.of(id));
+        }
+        return container.withData(data);
     }
 }

@@ -2,6 +2,7 @@ package io.schism.docker.internal;
 
 import io.schism.api.spi.system.ClusterIdentity.Member;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -12,6 +13,7 @@ import java.util.Set;
  * @param connections the connections that it has opened to other containers so far
  * @param identity its response to {@link io.schism.api.spi.system.ClusterIdentity}, if it has given one
  * @param refusal why it has not given one, if the cause is a missing or wrong credential
+ * @param processes see {@link StartScript#processes}; empty if it is no server, or its script was never seen to be done
  */
 record TrialStartResult(
         Replica replica,
@@ -20,7 +22,8 @@ record TrialStartResult(
         Set<Connection> connections,
         Optional<Identity> identity,
         DataFinder data,
-        Optional<String> refusal) {
+        Optional<String> refusal,
+        OptionalInt processes) {
     TrialStartResult(
             Replica replica,
             boolean running,
@@ -28,7 +31,7 @@ record TrialStartResult(
             Set<Connection> connections,
             Optional<Identity> identity,
             DataFinder data) {
-        this(replica, running, listening, connections, identity, data, Optional.empty());
+        this(replica, running, listening, connections, identity, data, Optional.empty(), OptionalInt.empty());
     }
 
     /** One container of a service. Numbers start at 1. */
@@ -55,6 +58,6 @@ record TrialStartResult(
     }
 
     TrialStartResult withData(DataFinder found) {
-        return new TrialStartResult(replica, running, listening, connections, identity, found, refusal);
+        return new TrialStartResult(replica, running, listening, connections, identity, found, refusal, processes);
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 
 /** Containers that the user has defined, with Compose or Testcontainers. */
 public interface UserContainers {
@@ -18,6 +19,11 @@ public interface UserContainers {
     /** Returns the {@link #clientPort}, or else a guess. */
     default OptionalInt likelyClientPort(Node node) {
         return clientPort(node);
+    }
+
+    /** Returns whether a node accepts connections, and not with a temporary server of its start script. */
+    default boolean serves(Node node, String container, BooleanSupplier accepts) {
+        return accepts.getAsBoolean();
     }
 
     /** Called after a container has been started again. */

@@ -18,8 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,35 +40,6 @@ class NodeSelectionTest {
 
         assertThat(result.ports()).containsOnlyKeys("a", "c");
         assertThat(result.notes()).first().asString().contains("[a, c] and [b]");
-    }
-
-    @Test
-    void repeatsATrialOnlyForAnotherKey() throws IOException {
-        String file =
-                "{services: {c: {image: \"store\"}, a: {image: \"store\"}, x: {image: \"shop\", restart: \"always\", depends_on: {a: {}}}}}";
-        TrialStartResult withData =
-                member("a", "x", 2).withData(new DataFinder(List.of("/data/log"), Optional.of("/data")));
-        NodeSelection.Result tried = decide(
-                askable(file), withData, identified("c", new Member("x", "c", 2, Set.of(1), Map.of("k", "v")), "a"));
-        AtomicInteger trials = new AtomicInteger();
-        Supplier<NodeSelection.Result> trial = () -> {
-            trials.incrementAndGet();
-            return tried;
-        };
-
-        InheritedTrials.reuseOr(List.of(this, "image"), model(file), trial);
-        NodeSelection.Result reused = InheritedTrials.reuseOr(List.of(this, "image"), model(file), trial);
-
-        assertThat(trials).hasValue(1);
-        assertThat(reused.model().services())
-                .containsExactlyElementsOf(tried.model().services())
-                .doesNotContain("x");
-        assertThat(reused.ports()).containsExactlyEntriesOf(tried.ports());
-        assertThat(reused).usingRecursiveComparison().ignoringFields("model").isEqualTo(tried);
-
-        InheritedTrials.reuseOr(List.of(this, "rebuilt image"), model(file), trial);
-
-        assertThat(trials).hasValue(2);
     }
 
     @ParameterizedTest

@@ -4,26 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.base.spi.json.Json;
 import java.io.IOException;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 class SetUpTest {
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            sleep infinity                        | true
-            /bin/sh /users.sh,tail -f /dev/null   | true
-            /bin/sh /users.sh,sleep 120           | false
-            sh -c add-users; sleep infinity       | false
-            writer --forever,/bin/sleep infinity  | false
-            """)
-    void takesOnlyEndlessIdlingForTheEnd(String processes, boolean idles) {
-        assertThat(SetUp.idles(List.of(processes.split(",")))).isEqualTo(idles);
-    }
-
     @Test
     void doesNotRepeatJobThatHasSucceeded() throws IOException {
         ObjectNode project = project("""

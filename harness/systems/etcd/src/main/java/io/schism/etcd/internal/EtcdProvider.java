@@ -298,6 +298,14 @@ public final class EtcdProvider
     }
 
     @Override
+    public Map<String, String> askedWith() {
+        Map<String, String> used = new TreeMap<>(variables);
+        used.keySet().removeIf(name -> !name.startsWith("ETCDCTL_"));
+        prefix.ifPresent(value -> used.put(EtcdSettings.PREFIX.name(), value));
+        return used;
+    }
+
+    @Override
     public Database attach(SystemOptions options, List<Endpoint> endpoints, double rate) {
         return ExternalEtcd.attach(options, endpoints, rate, variables);
     }

@@ -221,7 +221,6 @@ public final class TargetResolver {
         if (!test.has(TestKey.COMPOSE)) {
             return test;
         }
-        progress.accept("starting " + test.get(TestKey.COMPOSE) + " to find what its cluster can take");
         RunOptions run = new RunOptions()
                 .plugins(matrix.plugins())
                 .with(test.only(key -> key.section() == TestKey.Section.CLUSTER));

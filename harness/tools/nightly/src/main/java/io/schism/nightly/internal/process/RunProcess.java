@@ -1,10 +1,10 @@
 package io.schism.nightly.internal.process;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.CommandScope;
 import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.json.Json;
-import io.schism.base.spi.process.Inherited;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.Verdict;
@@ -255,7 +255,9 @@ public final class RunProcess implements Runner {
             AtomicFile.write(file, TestFile.format(test));
             ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment().putAll(Secrets.forChild());
-            builder.environment().putAll(Inherited.forChild());
+            if (test.has(TestKey.COMPOSE)) {
+                builder.environment().putAll(CommandScope.forChild()); // for one trial start
+            }
             child = output.start(JvmOptions.withoutInherited(builder)
                     .redirectError(err().toFile())
                     .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null"))));
