@@ -25,6 +25,10 @@ public record Control<P>(String description, Class<P> port) {
     public static final Control<FreezeControl> FREEZER =
             new Control<>("the cgroup freezer of a container", FreezeControl.class);
 
+    /** Replaces containers. */
+    public static final Control<ContainerControl> CONTAINERS =
+            new Control<>("nodes in containers", ContainerControl.class);
+
     /** Limits CPU time. */
     public static final Control<CpuControl> CPU = new Control<>("CPU limits", CpuControl.class);
 

@@ -1,6 +1,7 @@
 package io.schism.nemesis.family;
 
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.control.ContainerControl;
 import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
@@ -75,6 +76,25 @@ public final class SharedProcesses {
     /** Stops the node with SIGTERM and keeps it dead. */
     public Hold terminate(Node node) {
         return hold(node, RequiredState.DEAD, processes::terminate);
+    }
+
+    /**
+     * Stops the node's container as its definition says, replaces it, and keeps the node dead. Closing the hold starts
+     * the new container.
+     *
+     * @param image see {@link ContainerControl#replace}
+     */
+    public Hold replace(Node node, ContainerControl containers, Optional<String> image) {
+        return settled(node, () -> {
+            Hold hold = hold(node, RequiredState.DEAD, containers::stop);
+            try {
+                containers.replace(node, image);
+                return hold;
+            } catch (RuntimeException e) {
+                FaultException.rollBack(e, () -> Uninterrupted.run(hold::close));
+                throw e;
+            }
+        });
     }
 
     /** Pauses the node with SIGSTOP and keeps it paused. */

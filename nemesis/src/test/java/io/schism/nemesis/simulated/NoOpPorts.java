@@ -6,6 +6,7 @@ import io.schism.nemesis.control.AdminControl.Action;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClockControl.Skew;
 import io.schism.nemesis.control.ClusterView;
+import io.schism.nemesis.control.ContainerControl;
 import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.CpuControl.CpuLimit;
 import io.schism.nemesis.control.Damage;
@@ -50,6 +51,7 @@ public final class NoOpPorts {
         return Controls.builder(cluster, new Processes(), new Network())
                 .add(MessageControl.class, new SimulatedMessages())
                 .add(FreezeControl.class, new Freezer())
+                .add(ContainerControl.class, cluster.containers().ignoringCalls())
                 .add(ClockControl.class, new Clocks())
                 .add(CpuControl.class, new Cpu())
                 .add(MemoryControl.class, new Memory())

@@ -3,6 +3,7 @@ package io.schism.nemesis.simulated;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClusterView;
+import io.schism.nemesis.control.ContainerControl;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.DiskControl;
@@ -37,6 +38,7 @@ public final class SimulatedCluster implements ClusterView {
     private final SimulatedFreezer freezer = new SimulatedFreezer();
     private final SimulatedClocks clocks = new SimulatedClocks();
     private final SimulatedMessages messages = new SimulatedMessages();
+    private final SimulatedContainers containers;
     private final SimulatedResources resources;
     private final SimulatedDisks disks;
     private final SimulatedOperator operator;
@@ -49,6 +51,7 @@ public final class SimulatedCluster implements ClusterView {
         processes = new SimulatedProcesses(
                 Stream.concat(nodes.stream(), Stream.of(DATABASE)).toList());
         network = new SimulatedNetwork(nodes, processes);
+        containers = new SimulatedContainers(nodes, processes);
         resources = new SimulatedResources(processes);
         disks = new SimulatedDisks(processes);
         operator = new SimulatedOperator(this);
@@ -95,6 +98,10 @@ public final class SimulatedCluster implements ClusterView {
         return processes;
     }
 
+    public SimulatedContainers containers() {
+        return containers;
+    }
+
     public SimulatedNetwork network() {
         return network;
     }
@@ -130,6 +137,7 @@ public final class SimulatedCluster implements ClusterView {
         return Controls.builder(this, processes, network)
                 .add(MessageControl.class, messages)
                 .add(FreezeControl.class, freezer)
+                .add(ContainerControl.class, containers)
                 .add(ClockControl.class, clocks)
                 .add(CpuControl.class, resources.cpu())
                 .add(MemoryControl.class, resources.memory())

@@ -1,6 +1,7 @@
 package io.schism.api.environment;
 
 import io.schism.nemesis.control.ClockControl;
+import io.schism.nemesis.control.ContainerControl;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.DiskControl;
@@ -74,6 +75,11 @@ public interface Environment extends AutoCloseable {
 
     /** Returns the control that freezes nodes, or empty if this environment has none. */
     default Optional<FreezeControl> freezer() {
+        return Optional.empty();
+    }
+
+    /** Returns the control that replaces containers, or empty if the nodes run in none. */
+    default Optional<ContainerControl> containers() {
         return Optional.empty();
     }
 

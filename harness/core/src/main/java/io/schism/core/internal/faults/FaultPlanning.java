@@ -25,6 +25,7 @@ import io.schism.core.spi.protocol.ProtocolExtension;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClusterView;
+import io.schism.nemesis.control.ContainerControl;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.DiskControl;
@@ -216,6 +217,7 @@ public final class FaultPlanning {
                 .add(MessageControl.class, view.messages())
                 .add(ClockControl.class, environment.clocks())
                 .add(FreezeControl.class, environment.freezer())
+                .add(ContainerControl.class, environment.containers())
                 .add(CpuControl.class, environment.cpu())
                 .add(MemoryControl.class, environment.memory())
                 .add(DiskControl.class, environment.disks());
