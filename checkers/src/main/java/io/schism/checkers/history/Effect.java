@@ -36,6 +36,8 @@ public enum Effect {
     COMPACTS,
     /** The leader hands over to another node. */
     MOVES_LEADER,
+    /** The names of the targets do not resolve. The fault lasts until the nodes' caches have forgotten that. */
+    HIDES_NAMES,
     /** A process is dead until the fault is healed. */
     KILLS,
     /** A process is stopped, and starts again without waiting for the fault to be healed. */
@@ -51,7 +53,9 @@ public enum Effect {
     /** Packets are delayed, lost, duplicated, reordered or damaged. */
     IMPAIRS_PACKETS,
     /** Single Raft messages are held or dropped. */
-    INTERCEPTS_MESSAGES;
+    INTERCEPTS_MESSAGES,
+    /** A node may return with another address. If so, the fault lasts until the nodes' caches have forgotten the old one. */
+    CHANGES_ADDRESS;
 
     /** Returns the effect that best describes a fault that has several: the first in the order of the constants. */
     public static Optional<Effect> principal(Collection<Effect> effects) {

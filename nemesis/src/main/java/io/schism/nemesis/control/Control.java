@@ -18,6 +18,10 @@ public record Control<P>(String description, Class<P> port) {
     public static final Control<NetworkControl> SINGLE_PACKETS =
             new Control<>("control of single packets", NetworkControl.class);
 
+    /** Tells how long nodes cache the results of lookups. */
+    public static final Control<NameCache.Source> NAME_CACHES =
+            new Control<>("nodes that cache names", NameCache.Source.class);
+
     /** Holds and drops Raft messages. */
     public static final Control<MessageControl> MESSAGES = new Control<>("decoded Raft messages", MessageControl.class);
 

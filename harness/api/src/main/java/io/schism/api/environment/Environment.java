@@ -7,6 +7,7 @@ import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.MemoryControl;
+import io.schism.nemesis.control.NameCache;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
@@ -80,6 +81,11 @@ public interface Environment extends AutoCloseable {
 
     /** Returns the control that replaces containers, or empty if the nodes run in none. */
     default Optional<ContainerControl> containers() {
+        return Optional.empty();
+    }
+
+    /** Returns how long the nodes cache the results of lookups, or empty if they are given each other's addresses. */
+    default Optional<NameCache.Source> nameCaches() {
         return Optional.empty();
     }
 

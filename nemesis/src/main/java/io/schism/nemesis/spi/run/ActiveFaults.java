@@ -23,7 +23,7 @@ final class ActiveFaults {
     /** The faults that are due and still choosing their targets, in the order of their start. */
     private final List<Integer> choosing = new ArrayList<>();
 
-    /** The faults that only wait for the nodes that they have restarted. */
+    /** The faults that only wait for the nodes that they have restarted, or for their caches. */
     private final Set<Integer> restarting = new HashSet<>();
 
     private long removals;
@@ -92,9 +92,14 @@ final class ActiveFaults {
         return Admission.ADMITTED;
     }
 
-    /** Records that a fault has been undone, except that the nodes that it has restarted are not ready yet. */
+    /** Records that a fault has been undone, except that its nodes are not ready or not reachable by name yet. */
     synchronized void restarted(int id) {
         restarting.add(id);
+    }
+
+    /** Returns whether every active fault has been {@linkplain #restarted undone}. */
+    synchronized boolean allUndone() {
+        return restarting.containsAll(impacts.keySet());
     }
 
     /**

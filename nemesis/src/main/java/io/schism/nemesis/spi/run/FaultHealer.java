@@ -1,6 +1,7 @@
 package io.schism.nemesis.spi.run;
 
 import io.schism.base.spi.thread.Deadline;
+import io.schism.checkers.history.Effect;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
@@ -23,12 +24,14 @@ final class FaultHealer {
     private final ActiveFaults activeFaults;
     private final FaultEvents events;
     private final StartingNodes starting;
+    private final StaleNames staleNames;
     private final List<Unhealed> unhealed = new ArrayList<>();
 
     /**
      * An injected fault, with the name and the targets under which its events are recorded.
      *
      * @param since the {@link System#nanoTime} before its injection
+     * @param aftermath what it leaves in the nodes' caches
      */
     record Injected(
             PlannedFault planned,
@@ -36,7 +39,8 @@ final class FaultHealer {
             List<Node> targets,
             ActiveFault handle,
             Duration extraTimeout,
-            long since) {}
+            long since,
+            StaleNames.Aftermath aftermath) {}
 
     /** A fault whose healing failed; {@code obstructed} is whether another fault was active meanwhile. */
     record Unhealed(Injected fault, boolean obstructed) {}
@@ -52,6 +56,19 @@ final class FaultHealer {
         this.activeFaults = activeFaults;
         this.events = events;
         this.starting = starting;
+        this.staleNames = new StaleNames(controls, options.verifyTimeout());
+    }
+
+    /** Returns what a fault may leave in the nodes' caches, and reserves the time for that. Call this before it is injected. */
+    StaleNames.Aftermath expect(List<Effect> effects, List<Node> targets, Duration extraTimeout) {
+        StaleNames.Aftermath aftermath = staleNames.before(effects, targets);
+        activeFaults.allowFor(aftermath.longestWait().plus(extraTimeout));
+        return aftermath;
+    }
+
+    /** See {@link StaleNames#notes}. */
+    List<String> notes() {
+        return staleNames.notes();
     }
 
     /** Heals a fault or records a problem, and returns whether it was healed. */
@@ -111,7 +128,14 @@ final class FaultHealer {
                         () -> closed(fault.handle()),
                         tooLate -> {});
                 controls.hazards().end(fault.planned().id(), false);
+                long undoneAt = System.nanoTime();
                 awaitRestarted(fault);
+                fault.aftermath()
+                        .await(
+                                fault.name(),
+                                undoneAt,
+                                () -> activeFaults.restarted(fault.planned().id()),
+                                activeFaults::allUndone);
                 Healed healed = new Healed(Duration.ofNanos(events.now() - startNanos), attempt);
                 events.event(fault.planned(), fault.name(), fault.targets(), healed);
                 return Optional.empty();

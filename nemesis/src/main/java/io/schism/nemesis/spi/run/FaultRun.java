@@ -274,6 +274,8 @@ final class FaultRun implements Runnable {
     }
 
     private void execute(Fault fault) {
+        StaleNames.Aftermath aftermath =
+                healer.expect(catalog.effects(planned.fault(), planned.variant()), targets, extraTimeout);
         Before before = TargetStates.capture(fault, controls, options.verifyTimeout());
         if (rolesExpire.passed()) {
             requireSameLeader();
@@ -288,7 +290,7 @@ final class FaultRun implements Runnable {
                 name,
                 options.injectTimeout().plus(fault.extraTimeout()),
                 () -> inject(fault, startNanos),
-                late -> healLate(fault, late, startNanos),
+                late -> healLate(fault, late, startNanos, aftermath),
                 injecting::countDown);
         long activeSince = events.now();
         try {
@@ -299,7 +301,7 @@ final class FaultRun implements Runnable {
             planned.until().ifPresent(this::reportEnd);
         } finally {
             held = Duration.ofNanos(events.now() - activeSince);
-            heal(activeFault);
+            heal(activeFault, aftermath);
         }
     }
 
@@ -443,8 +445,8 @@ final class FaultRun implements Runnable {
         events.event(planned, name, targets, new Evidence(verification));
     }
 
-    private void heal(ActiveFault activeFault) {
-        if (!healer.heal(new FaultHealer.Injected(planned, name, targets, activeFault, extraTimeout, injectedSince))) {
+    private void heal(ActiveFault activeFault, StaleNames.Aftermath aftermath) {
+        if (!healer.heal(new FaultHealer.Injected(planned, name, targets, activeFault, extraTimeout, injectedSince, aftermath))) {
             unhealed = true;
         }
     }
@@ -476,11 +478,11 @@ final class FaultRun implements Runnable {
     }
 
     /** Heals an injection that took effect after its timeout. Runs on the injection's thread. */
-    private void healLate(Fault fault, ActiveFault activeFault, long startNanos) {
+    private void healLate(Fault fault, ActiveFault activeFault, long startNanos, StaleNames.Aftermath aftermath) {
         try {
             begun(fault, startNanos, Before.UNKNOWN);
         } finally {
-            heal(activeFault);
+            heal(activeFault, aftermath);
         }
     }
 

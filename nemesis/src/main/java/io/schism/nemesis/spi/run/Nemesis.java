@@ -331,6 +331,11 @@ public final class Nemesis implements AutoCloseable {
         return events.summary();
     }
 
+    /** Says how the nodes' caches have prolonged the faults so far, in one line for each kind of cache. */
+    public List<String> notes() {
+        return healer.notes();
+    }
+
     /** Starts a fault's thread at its planned time. Returns empty if it was skipped. */
     private Optional<FaultRun> dispatch(
             PlannedFault fault, NemesisOptions timeouts, Supplier<Optional<String>> obstacle) {

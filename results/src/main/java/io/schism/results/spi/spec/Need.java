@@ -21,6 +21,7 @@ public enum Need {
     LEARNER("a learner", Frequency.OCCASIONAL),
     MEMBERSHIP_CHANGE("a membership change", Frequency.OCCASIONAL),
     ROLLOUT("a rolling change of the version or settings", Frequency.OCCASIONAL),
+    NAME_OUTAGE("a name that does not resolve", Frequency.OCCASIONAL),
     SLOW_DISK("a slow disk", Frequency.OCCASIONAL),
     CLOCK_SKEW("clock skew", Frequency.OCCASIONAL),
     POWER_FAILURE("a power failure", Frequency.OCCASIONAL),
@@ -50,7 +51,8 @@ public enum Need {
         return Effect.principal(effects)
                 .map(effect -> switch (effect) {
                     case CUTS_LINKS, DISTURBS_LINKS, IMPAIRS_PACKETS, INTERCEPTS_MESSAGES -> MESSAGE_LOSS;
-                    case KILLS, RESTARTS -> RESTART;
+                    case KILLS, RESTARTS, CHANGES_ADDRESS -> RESTART;
+                    case HIDES_NAMES -> NAME_OUTAGE;
                     case SUSPENDS, STARVES -> PAUSE;
                     case FAILS_IO -> IO_ERROR;
                     case STALLS_DISK -> SLOW_DISK;

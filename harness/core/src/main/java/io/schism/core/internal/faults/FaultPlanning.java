@@ -33,6 +33,7 @@ import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.MessageControl;
+import io.schism.nemesis.control.NameCache;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
@@ -220,6 +221,7 @@ public final class FaultPlanning {
                 .add(ContainerControl.class, environment.containers())
                 .add(CpuControl.class, environment.cpu())
                 .add(MemoryControl.class, environment.memory())
+                .add(NameCache.Source.class, environment.nameCaches())
                 .add(DiskControl.class, environment.disks());
         if (system instanceof Membership membership) {
             controls.add(MembershipControl.class, membership.membership(environment));

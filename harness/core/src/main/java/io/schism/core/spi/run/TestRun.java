@@ -262,6 +262,7 @@ public final class TestRun {
         }
         NemesisSummary summary = nemesis.summary().plus(cluster().orElseThrow().faultsOnInstances());
         run.problems().faults(summary);
+        nemesis.notes().forEach(events()::note);
         scope.healed(
                 summary,
                 !endsEarly() && !progress().stopped() && !run.planning().interactive());

@@ -22,6 +22,7 @@ import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.MemoryControl;
+import io.schism.nemesis.control.NameCache;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
@@ -96,6 +97,7 @@ abstract class ContainerEnvironment
     private final FreezeControl freezeControl;
     private final ContainerLimits limits;
     private final CpuLimits cpu;
+    private final ContainerCaches nameCaches;
     private volatile Set<Control<?>> requiredControls = Set.of();
     private volatile Optional<KeyReader> keyReader = Optional.empty();
 
@@ -156,6 +158,7 @@ abstract class ContainerEnvironment
                 processes::withNodeLock,
                 () -> noCgroups.or(() -> tracers.unsupportedReason(Node.CLIENTS)),
                 setup.monotonicUnsupportedReason());
+        this.nameCaches = new ContainerCaches(processes, tracers);
         this.freezeControl = processes.freezer(noCgroups);
         this.limits = new ContainerLimits(engine, this::sidecar, noCgroups);
         this.cpu = new CpuLimits(limits.quotas());
@@ -311,6 +314,9 @@ abstract class ContainerEnvironment
         if (skewsClockOf(node)) {
             clocks.prepare(node);
         }
+        if (nodes.contains(node) && requiredControls.contains(Control.CONTAINERS)) {
+            nameCaches().ifPresent(caches -> caches.of(node));
+        }
     }
 
     /** Watches for the exit of a container that has just started, and follows its log. */
@@ -380,6 +386,11 @@ abstract class ContainerEnvironment
     @Override
     public Optional<FreezeControl> freezer() {
         return Optional.of(freezeControl);
+    }
+
+    @Override
+    public Optional<NameCache.Source> nameCaches() {
+        return setup.foreign() ? Optional.of(nameCaches) : Optional.empty();
     }
 
     @Override

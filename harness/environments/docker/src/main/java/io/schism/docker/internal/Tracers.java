@@ -90,6 +90,11 @@ final class Tracers {
         tracer(node, pid).shell.run("signal_all " + signal);
     }
 
+    /** Runs a shell command beside the processes of a node, and returns its output. */
+    String run(Node node, long pid, String command) {
+        return tracer(node, pid).shell.run(command);
+    }
+
     static String functions() {
         return ResourceText.read(Tracers.class, "tracer.sh");
     }

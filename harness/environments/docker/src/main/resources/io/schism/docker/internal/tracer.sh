@@ -53,3 +53,29 @@ server_pid() {
   echo "the container runs only scripts and init programs"
   false
 }
+
+find_jvm() {
+  local child
+  if [[ ${name[$1]} == java || $(cat "/proc/$1/maps" 2>/dev/null) == */libjvm.so* ]]; then
+    if [ -z "$jvm" ] || ((rss[$1] > rss[jvm])); then jvm=$1; fi
+  fi
+  for child in ${children[$1]}; do find_jvm "$child"; done
+}
+
+# Prints the PID of the largest JVM, if there is one.
+jvm_pid() {
+  jvm=
+  read_processes
+  find_jvm 1
+  echo "$jvm"
+}
+
+# Prints a file of a process in Base64, or nothing. The kernel would follow an absolute link in this container.
+read_file() {
+  local file=$2 target links=0
+  [[ $file == /* ]] || file=$(readlink "/proc/$1/cwd")/$file
+  while ((links++ < 8)) && target=$(readlink "/proc/$1/root$file"); do
+    if [[ $target == /* ]]; then file=$target; else file=${file%/*}/$target; fi
+  done
+  timeout 2 base64 -w0 "/proc/$1/root$file" 2>/dev/null || true
+}

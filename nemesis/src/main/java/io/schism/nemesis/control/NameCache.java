@@ -1,0 +1,25 @@
+package io.schism.nemesis.control;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * How long a node's JVM keeps the result of a lookup. Go, glibc and musl keep none.
+ *
+ * @param answers how long it keeps an address
+ * @param failures how long it keeps a failure
+ */
+public record NameCache(Duration answers, Duration failures) {
+    /** The cache of a runtime that asks the resolver every time. */
+    public static final NameCache NONE = new NameCache(Duration.ZERO, Duration.ZERO);
+
+    /** The time of a result that never expires. */
+    public static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+
+    /** Reads the caches of nodes that find each other by name. Thread-safe. */
+    @FunctionalInterface
+    public interface Source {
+        /** Returns a node's cache. May take a second the first time. */
+        NameCache of(Node node);
+    }
+}
