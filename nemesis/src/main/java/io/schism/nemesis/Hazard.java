@@ -11,5 +11,7 @@ public enum Hazard {
     /** The node's memory is limited to less than it uses. */
     MEMORY_LIMIT,
     /** The node is removed from the cluster, or is joining it. */
-    MEMBERSHIP_CHANGE
+    MEMBERSHIP_CHANGE,
+    /** A name does not resolve. Only a node that is starting may stop, and only if a restart policy brings it back. */
+    UNRESOLVED_NAME
 }

@@ -18,6 +18,10 @@ public record Control<P>(String description, Class<P> port) {
     public static final Control<NetworkControl> SINGLE_PACKETS =
             new Control<>("control of single packets", NetworkControl.class);
 
+    /** Makes names fail to resolve. */
+    public static final Control<NameControl> NAMES =
+            new Control<>("containers that find each other by name, as with --compose", NameControl.class);
+
     /** Tells how long nodes cache the results of lookups. */
     public static final Control<NameCache.Source> NAME_CACHES =
             new Control<>("nodes that cache names", NameCache.Source.class);

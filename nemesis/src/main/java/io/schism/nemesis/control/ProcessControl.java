@@ -50,4 +50,9 @@ public interface ProcessControl {
     default List<ProcessExit> takeExits() {
         return List.of();
     }
+
+    /** Returns whether the deployment's own restart policy would keep starting a node after such an exit. */
+    default boolean policyRestarts(ProcessExit exit) {
+        return false;
+    }
 }

@@ -6,6 +6,7 @@ import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessControl.State;
+import io.schism.nemesis.control.ProcessExit;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import java.util.EnumMap;
 import java.util.Map;
@@ -175,6 +176,11 @@ public final class SharedProcesses {
         AtomicReference<T> result = new AtomicReference<>();
         of(node).locked(nodeState -> result.set(reader.get()));
         return Objects.requireNonNull(result.get(), "result");
+    }
+
+    /** See {@link ProcessControl#policyRestarts}. */
+    public boolean policyRestarts(ProcessExit exit) {
+        return processes.policyRestarts(exit);
     }
 
     /** Returns whether any fault holds the node dead. */

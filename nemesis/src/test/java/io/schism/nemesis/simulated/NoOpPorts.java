@@ -20,6 +20,7 @@ import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.MemoryControl.MemoryLimit;
 import io.schism.nemesis.control.MessageControl;
+import io.schism.nemesis.control.NameControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.control.Node;
@@ -52,6 +53,7 @@ public final class NoOpPorts {
                 .add(MessageControl.class, new SimulatedMessages())
                 .add(FreezeControl.class, new Freezer())
                 .add(ContainerControl.class, cluster.containers().ignoringCalls())
+                .add(NameControl.class, cluster.names().ignoringCalls())
                 .add(ClockControl.class, new Clocks())
                 .add(CpuControl.class, new Cpu())
                 .add(MemoryControl.class, new Memory())

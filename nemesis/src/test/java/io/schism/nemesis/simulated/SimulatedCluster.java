@@ -11,6 +11,7 @@ import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.MessageControl;
+import io.schism.nemesis.control.NameControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.SettingsControl;
@@ -39,6 +40,7 @@ public final class SimulatedCluster implements ClusterView {
     private final SimulatedClocks clocks = new SimulatedClocks();
     private final SimulatedMessages messages = new SimulatedMessages();
     private final SimulatedContainers containers;
+    private final SimulatedNames names;
     private final SimulatedResources resources;
     private final SimulatedDisks disks;
     private final SimulatedOperator operator;
@@ -52,6 +54,7 @@ public final class SimulatedCluster implements ClusterView {
                 Stream.concat(nodes.stream(), Stream.of(DATABASE)).toList());
         network = new SimulatedNetwork(nodes, processes);
         containers = new SimulatedContainers(nodes, processes);
+        names = new SimulatedNames(nodes);
         resources = new SimulatedResources(processes);
         disks = new SimulatedDisks(processes);
         operator = new SimulatedOperator(this);
@@ -106,6 +109,10 @@ public final class SimulatedCluster implements ClusterView {
         return network;
     }
 
+    public SimulatedNames names() {
+        return names;
+    }
+
     public SimulatedMessages messages() {
         return messages;
     }
@@ -138,6 +145,7 @@ public final class SimulatedCluster implements ClusterView {
                 .add(MessageControl.class, messages)
                 .add(FreezeControl.class, freezer)
                 .add(ContainerControl.class, containers)
+                .add(NameControl.class, names)
                 .add(ClockControl.class, clocks)
                 .add(CpuControl.class, resources.cpu())
                 .add(MemoryControl.class, resources.memory())
@@ -164,6 +172,7 @@ public final class SimulatedCluster implements ClusterView {
     /** Returns whether all nodes, links, clocks and disks are healthy and the membership is unchanged. */
     public boolean healthy() {
         return network.clean()
+                && names.clean()
                 && messages.clean()
                 && clocks.noneSkewed()
                 && resources.free()

@@ -8,6 +8,7 @@ import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.FreezeControl;
 import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.NameCache;
+import io.schism.nemesis.control.NameControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
@@ -81,6 +82,11 @@ public interface Environment extends AutoCloseable {
 
     /** Returns the control that replaces containers, or empty if the nodes run in none. */
     default Optional<ContainerControl> containers() {
+        return Optional.empty();
+    }
+
+    /** Returns the control that hides names, or empty if the nodes are given each other's addresses. */
+    default Optional<NameControl> names() {
         return Optional.empty();
     }
 

@@ -16,6 +16,7 @@ public final class NetworkFaults {
                 Lag.family(),
                 MessageFault.family(),
                 ResetConnections.family(),
+                NameOutage.family(),
                 ServiceFault.family());
     }
 }

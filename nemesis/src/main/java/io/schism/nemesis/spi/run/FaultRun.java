@@ -446,7 +446,8 @@ final class FaultRun implements Runnable {
     }
 
     private void heal(ActiveFault activeFault, StaleNames.Aftermath aftermath) {
-        if (!healer.heal(new FaultHealer.Injected(planned, name, targets, activeFault, extraTimeout, injectedSince, aftermath))) {
+        if (!healer.heal(new FaultHealer.Injected(
+                planned, name, targets, activeFault, extraTimeout, injectedSince, aftermath))) {
             unhealed = true;
         }
     }

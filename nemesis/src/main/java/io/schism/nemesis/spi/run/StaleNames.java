@@ -104,7 +104,8 @@ final class StaleNames {
                     "probing the nodes",
                     probeTimeout,
                     () -> controls.nodes().stream()
-                                    .allMatch(node -> controls.cluster().healthy(node).orElse(true))
+                                    .allMatch(node ->
+                                            controls.cluster().healthy(node).orElse(true))
                             && controls.cluster().leader().isPresent(),
                     tooLate -> {});
         } catch (FaultException e) {

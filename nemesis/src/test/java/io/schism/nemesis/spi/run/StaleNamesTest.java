@@ -34,7 +34,8 @@ class StaleNamesTest {
 
         names.before(List.of(Effect.HIDES_NAMES), List.of(node)).await("dns n2", undoneAt, () -> {}, () -> true);
 
-        assertThat(System.nanoTime() - undoneAt).isGreaterThanOrEqualTo(cache.failures().toNanos());
+        assertThat(System.nanoTime() - undoneAt)
+                .isGreaterThanOrEqualTo(cache.failures().toNanos());
     }
 
     @Test

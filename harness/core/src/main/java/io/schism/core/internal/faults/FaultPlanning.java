@@ -34,6 +34,7 @@ import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.NameCache;
+import io.schism.nemesis.control.NameControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
@@ -221,6 +222,7 @@ public final class FaultPlanning {
                 .add(ContainerControl.class, environment.containers())
                 .add(CpuControl.class, environment.cpu())
                 .add(MemoryControl.class, environment.memory())
+                .add(NameControl.class, environment.names())
                 .add(NameCache.Source.class, environment.nameCaches())
                 .add(DiskControl.class, environment.disks());
         if (system instanceof Membership membership) {

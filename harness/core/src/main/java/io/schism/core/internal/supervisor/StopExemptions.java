@@ -7,6 +7,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.Hazards;
+import io.schism.nemesis.spi.family.Recovery;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
 
 /** Decides whether a fault excuses a node for stopping. Thread-safe. */
 final class StopExemptions {
-    /** How long after its disk has recovered a process may still be shutting down because of an error. */
+    /** How long after its disk or a name has recovered a process may still be shutting down because of an error. */
     private static final Duration SHUTDOWN_TIME = Duration.ofSeconds(10);
 
     private static final ExemptionRule LATE_REMOVAL =
@@ -33,6 +34,11 @@ final class StopExemptions {
             Pattern.compile("(?i)memory|heap|allocat|mmap|new (OS|native) thread|" + WAITED);
     private static final Pattern MEMBERSHIP = Pattern.compile(
             "(?i)member|cluster|peer|remov|join|config|group|leader|quorum|bootstrap|discovery|address|" + WAITED);
+
+    /** A failed lookup, as the JVM, Go and the C libraries report it. */
+    private static final Pattern UNRESOLVED = Pattern.compile("(?i)unknown ?host|unresolv|no such host|\\blookup\\b"
+            + "|(not|n't|unable to|fail\\w* to) resolve|name resolution|name or service not known|bad address"
+            + "|host ?(name )?not found|getaddrinfo|NXDOMAIN|ENOTFOUND|EAI_(NONAME|AGAIN)");
 
     private final Controls controls;
     private final long origin;
@@ -58,8 +64,16 @@ final class StopExemptions {
         return controls.hazards().of(node).stream()
                 .filter(period -> covers(period, exit))
                 .filter(period -> explains(period.hazard(), diagnosis))
+                .filter(period -> !hidesNames(period) || controls.processes().policyRestarts(exit))
                 .findFirst()
                 .map(period -> during(period, node));
+    }
+
+    /** Returns whether an exit that is not excused would be, if the node had a restart policy. */
+    boolean lacksRestartPolicy(ExitDiagnosis diagnosis) {
+        return controls.hazards().of(diagnosis.exit().node()).stream()
+                .anyMatch(period ->
+                        hidesNames(period) && covers(period, diagnosis.exit()) && explains(period.hazard(), diagnosis));
     }
 
     /** Returns whether stopping in this way is a correct response to the hazard. */
@@ -75,6 +89,8 @@ final class StopExemptions {
                 !diagnosis.hitProgrammingError() && (diagnosis.exit().oomKilled() || diagnosis.mayStemFrom(NO_MEMORY));
             case IO_STALL -> !diagnosis.panicked() && diagnosis.mayStemFrom(IO_FAILURE);
             case MEMBERSHIP_CHANGE -> !diagnosis.panicked() && diagnosis.mayStemFrom(MEMBERSHIP);
+            // Every node is exposed, so the log must show the lookup.
+            case UNRESOLVED_NAME -> !diagnosis.hitProgrammingError() && diagnosis.loggedLast(UNRESOLVED);
         };
     }
 
@@ -97,6 +113,7 @@ final class StopExemptions {
             case MEMORY_LIMIT ->
                 diagnosis.loggedLast(NO_MEMORY) || diagnosis.exit().oomKilled();
             case MEMBERSHIP_CHANGE -> diagnosis.loggedLast(MEMBERSHIP);
+            case UNRESOLVED_NAME -> diagnosis.loggedLast(UNRESOLVED);
         };
     }
 
@@ -104,14 +121,21 @@ final class StopExemptions {
         return period.hazard() == Hazard.IO_ERROR || period.hazard() == Hazard.IO_STALL;
     }
 
-    private static boolean covers(Hazards.Period period, ProcessExit exit) {
+    private static boolean hidesNames(Hazards.Period period) {
+        return period.hazard() == Hazard.UNRESOLVED_NAME;
+    }
+
+    private boolean covers(Hazards.Period period, ProcessExit exit) {
         Long to = period.to();
+        // A node that was up before a name failed must survive that.
+        long startTime = Recovery.restartTimeout(controls.cluster().timeScale()).toNanos();
         return exit.noticedAt() >= period.from()
+                && (!hidesNames(period) || period.from() - exit.startedAt() <= startTime)
                 && (to == null || (exit.startedAt() <= to && exit.noticedAt() <= to + grace(period)));
     }
 
     private static long grace(Hazards.Period period) {
-        return impairsDisk(period) ? SHUTDOWN_TIME.toNanos() : 0;
+        return impairsDisk(period) || hidesNames(period) ? SHUTDOWN_TIME.toNanos() : 0;
     }
 
     /** Returns the latest exemption for a process that has stopped serving without an exit, and so needs a restart. */
@@ -160,6 +184,8 @@ final class StopExemptions {
             case CORRUPTION -> new ExemptionRule("injected-corruption", "the node's files were corrupted");
             case MEMORY_LIMIT -> new ExemptionRule("injected-memory-limit", "the node's memory was limited");
             case MEMBERSHIP_CHANGE -> new ExemptionRule("membership-change", "the node was being removed or added");
+            case UNRESOLVED_NAME ->
+                new ExemptionRule("unresolved-name", "the node started while a name failed, and has a restart policy");
         };
     }
 }

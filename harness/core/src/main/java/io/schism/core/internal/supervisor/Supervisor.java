@@ -78,6 +78,9 @@ public final class Supervisor implements AutoCloseable {
     /** The number of crashes that are recorded per node and signature. */
     private static final int MAX_REPEATS = 20;
 
+    private static final String STAYS_DOWN =
+            "; it started while a name did not resolve, and stays down without a policy such as restart: always";
+
     final Environment environment;
     final Database system;
     final Controls controls;
@@ -228,6 +231,8 @@ public final class Supervisor implements AutoCloseable {
         } else if (attempt >= MAX_ATTEMPTS) {
             recordFailure(SystemFailure.FAILED_RESTART, diagnosis, time, message + " (" + attempt + " exits in a row)");
             events.publish(new RestartFailed(time, node));
+        } else if (exemptions.lacksRestartPolicy(diagnosis)) {
+            recordFailure(SystemFailure.CRASH, diagnosis, time, message + STAYS_DOWN);
         } else {
             recordFailure(SystemFailure.CRASH, diagnosis, time, message);
         }

@@ -34,6 +34,7 @@ class ScriptedCluster implements Environment, ProcessControl, NetworkControl, Da
     final Set<Node> hung = ConcurrentHashMap.newKeySet();
     final Set<Node> removed = ConcurrentHashMap.newKeySet();
     final Set<Node> unstartable = ConcurrentHashMap.newKeySet();
+    final Set<Node> withRestartPolicy = ConcurrentHashMap.newKeySet();
     final Controls controls = Controls.builder(this, this, this)
             .add(MembershipControl.class, this)
             .build();
@@ -82,6 +83,11 @@ class ScriptedCluster implements Environment, ProcessControl, NetworkControl, Da
     @Override
     public List<ProcessExit> takeExits() {
         return exits.take();
+    }
+
+    @Override
+    public boolean policyRestarts(ProcessExit exit) {
+        return withRestartPolicy.contains(exit.node());
     }
 
     @Override

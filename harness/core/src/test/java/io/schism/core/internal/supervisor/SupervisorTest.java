@@ -15,6 +15,7 @@ import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
+import io.schism.nemesis.control.ProcessExit;
 import io.schism.nemesis.family.Hazards;
 import io.schism.results.spi.result.Observed;
 import java.nio.file.Path;
@@ -34,6 +35,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SupervisorTest {
     private static final String CRASH = "crash (panic: entry _ is missing)";
+    private static final String UNKNOWN_HOST = """
+            Exception in thread "main" java.net.UnknownHostException: b
+            \tat app.Main.main(Main.java:3)
+            """;
     private static final String REFUSAL = "level=fatal msg=\"timed out\"";
 
     private final ScriptedCluster cluster = new ScriptedCluster();
@@ -125,6 +130,60 @@ class SupervisorTest {
     }
 
     @Test
+    void aFailedLookupAtTheStartIsExcusedByARestartPolicyAndHidesNoCrash() {
+        cluster.withRestartPolicy.addAll(cluster.nodes());
+        hazards.begin(1, Hazard.UNRESOLVED_NAME, cluster.nodes());
+        cluster.exit(N1, 1, false, UNKNOWN_HOST);
+
+        assertThat(result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(cluster.state(N1)).isEqualTo(ProcessControl.State.DEAD);
+
+        cluster.panic(N2);
+        hazards.end(1, false);
+
+        assertThat(anomalies()).containsExactly(CRASH);
+        assertThat(cluster.state(N1)).isEqualTo(ProcessControl.State.RUNNING);
+    }
+
+    @Test
+    void aFailedLookupAtTheStartIsACrashWithoutARestartPolicy() {
+        hazards.begin(1, Hazard.UNRESOLVED_NAME, cluster.nodes());
+        cluster.exit(N1, 1, false, UNKNOWN_HOST);
+
+        assertThat(result().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result().reason()).contains("UnknownHostException", "restart: always");
+    }
+
+    @Test
+    void aFailedLookupIsACrashOfANodeThatStartedAfterTheOutage() {
+        cluster.withRestartPolicy.add(N1);
+        hazards.begin(1, Hazard.UNRESOLVED_NAME, cluster.nodes());
+        hazards.end(1, false);
+        cluster.controls.processes().restart(N1);
+        cluster.exit(N1, 1, false, UNKNOWN_HOST);
+
+        assertThat(result().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result().reason()).doesNotContain("restart: always");
+    }
+
+    @Test
+    void aFailedLookupIsACrashOfANodeThatWasUpBeforeTheOutage() {
+        cluster.withRestartPolicy.add(N1);
+        hazards.begin(1, Hazard.UNRESOLVED_NAME, cluster.nodes());
+        long now = System.nanoTime();
+        ProcessExit exit = new ProcessExit(
+                N1,
+                "",
+                now - Duration.ofMinutes(1).toNanos(),
+                now,
+                1,
+                false,
+                UNKNOWN_HOST.lines().toList());
+
+        assertThat(supervisor.exemptions.forExit(ExitDiagnosis.of(exit))).isEmpty();
+    }
+
+    @Test
     void restartsOnlyAReadyNodeThatHasHadAnIoErrorSinceItsStart() {
         hazards.begin(1, Hazard.IO_ERROR, List.of(N1, N2));
         hazards.end(1, false);
@@ -147,7 +206,7 @@ class SupervisorTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Hazard.class)
+    @EnumSource(value = Hazard.class, mode = EnumSource.Mode.EXCLUDE, names = "UNRESOLVED_NAME")
     void aHazardExcusesOnlyItsNodeAndItsInterval(Hazard hazard) {
         hazards.begin(1, hazard, List.of(N2));
         cluster.exit(N2, 1, false, REFUSAL);

@@ -17,6 +17,7 @@ import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
+import io.schism.nemesis.control.NameControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
@@ -60,6 +61,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     private final EnvironmentRequest request;
     private final UserContainers containers;
     private final ReappliedNetwork links;
+    private final ContainerNames names;
 
     /** The containers that have a holder. */
     private final Set<Node> held = ConcurrentHashMap.newKeySet();
@@ -71,6 +73,9 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     private final Map<Node, Object> starting = new ConcurrentHashMap<>();
 
     private final Map<String, RestartPolicy> suspendedPolicies = new ConcurrentHashMap<>();
+
+    /** The restart policy of each node that has one, also while it has no container. */
+    private final Map<Node, RestartPolicy> policies = new ConcurrentHashMap<>();
 
     /** The number of containers on each network, by network ID. */
     private final Map<String, Integer> networkSizes = new ConcurrentHashMap<>();
@@ -90,6 +95,12 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         this.containers = containers;
         this.links =
                 new ReappliedNetwork(network, node -> !sidecar(node).addresses().isEmpty(), down::contains);
+        this.names = new ContainerNames(
+                setup.nodes(),
+                containers.services(),
+                this::sidecar,
+                processes::withNodeLock,
+                this::namesUnsupportedReason);
         instrumentation
                 .disks()
                 .ifPresent(disks -> data.forEach((node, target) ->
@@ -189,6 +200,20 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     @Override
     NetworkControl packets() {
         return links;
+    }
+
+    @Override
+    public Optional<NameControl> names() {
+        return Optional.of(names);
+    }
+
+    /** Without a holder, a node would look names up before the rules could be in its new network namespace. */
+    private Optional<String> namesUnsupportedReason() {
+        return containers
+                .holdersUnsupportedReason()
+                .or(() -> proxy.isPresent() || containers.alwaysUsesHolders()
+                        ? Optional.empty()
+                        : Optional.of("the nodes own their network namespaces; define them in a Compose file"));
     }
 
     @Override
@@ -299,6 +324,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         var _ = DockerCleanup.borrow(client, run, id);
         RestartPolicy policy = config.getRestartPolicy();
         if (policy != null && !Set.of("", "no").contains(policy.getName())) {
+            policies.put(node, policy);
             suspendedPolicies.put(id, policy);
             setRestartPolicy(id, "no", 0);
         }
@@ -514,6 +540,16 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
             return true;
         }
         return !failed;
+    }
+
+    /** A policy with a limit gives up after a few seconds. */
+    @Override
+    public boolean policyRestarts(ProcessExit exit) {
+        RestartPolicy policy = policies.get(exit.node());
+        return policy != null
+                && (!policy.getName().equals("on-failure")
+                        || (Objects.requireNonNullElse(policy.getMaximumRetryCount(), 0) == 0
+                                && !Objects.equals(exit.status(), 0)));
     }
 
     @Override

@@ -179,6 +179,11 @@ final class ComposeProject implements UserContainers {
     }
 
     @Override
+    public boolean alwaysUsesHolders() {
+        return true;
+    }
+
+    @Override
     public boolean hasGateways() {
         return holdersUnsupportedReason().isEmpty()
                 && model.services().stream().filter(model::hasOwnNetworks).allMatch(this::isTarget);

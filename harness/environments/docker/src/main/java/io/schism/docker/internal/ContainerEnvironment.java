@@ -314,7 +314,8 @@ abstract class ContainerEnvironment
         if (skewsClockOf(node)) {
             clocks.prepare(node);
         }
-        if (nodes.contains(node) && requiredControls.contains(Control.CONTAINERS)) {
+        if (nodes.contains(node)
+                && (requiredControls.contains(Control.CONTAINERS) || requiredControls.contains(Control.NAMES))) {
             nameCaches().ifPresent(caches -> caches.of(node));
         }
     }

@@ -69,6 +69,11 @@ final class ContainerProcesses implements ProcessControl {
         default boolean completed(ProcessExit exit) {
             return false;
         }
+
+        /** See {@link ProcessControl#policyRestarts}. */
+        default boolean policyRestarts(ProcessExit exit) {
+            return false;
+        }
     }
 
     ContainerProcesses(
@@ -130,6 +135,11 @@ final class ContainerProcesses implements ProcessControl {
     @Override
     public List<ProcessExit> takeExits() {
         return exits.take().stream().filter(exit -> !owner.completed(exit)).toList();
+    }
+
+    @Override
+    public boolean policyRestarts(ProcessExit exit) {
+        return owner.policyRestarts(exit);
     }
 
     /** Watches for the exit of a container that was just started. */

@@ -76,8 +76,9 @@ final class JvmNameCache {
     private static Stream<String> options(List<String> environment, String prefix) {
         return environment.stream()
                 .filter(variable -> variable.startsWith(prefix))
-                .flatMap(variable -> Stream.of(
-                        variable.substring(prefix.length()).replaceAll("[\"']", "").split("\\s+")));
+                .flatMap(variable -> Stream.of(variable.substring(prefix.length())
+                        .replaceAll("[\"']", "")
+                        .split("\\s+")));
     }
 
     /** The library is in {@code lib/server}, or up to Java 8 in {@code lib/ARCH/server}. */

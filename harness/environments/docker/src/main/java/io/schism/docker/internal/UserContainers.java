@@ -35,6 +35,11 @@ public interface UserContainers {
     /** Returns why the nodes cannot join the network namespaces of holders, with a hint, or empty if they can. */
     Optional<String> holdersUnsupportedReason();
 
+    /** Returns whether the nodes get holders, if they can, even in a run without the proxy. */
+    default boolean alwaysUsesHolders() {
+        return false;
+    }
+
     /** Returns whether the engine's machine has an address on the containers' networks; see {@link Egress}. */
     default boolean hasGateways() {
         return true;

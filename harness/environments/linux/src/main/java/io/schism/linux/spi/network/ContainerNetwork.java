@@ -28,7 +28,8 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
      * The command that removes all impairments in a sidecar, and its detour through the proxy. The shaper's end when
      * its shell exits.
      */
-    public static final String HEAL_ALL = "nft delete table inet schism; nft delete table ip schism_proxy";
+    public static final String HEAL_ALL =
+            "nft delete table inet schism; nft delete table ip schism_dns; nft delete table ip schism_proxy";
 
     /** The command that removes netem from a device that belongs to the run. */
     public static final String HEAL_NETEM =
