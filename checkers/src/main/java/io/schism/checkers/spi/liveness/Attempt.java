@@ -47,6 +47,11 @@ public record Attempt(Operation invocation, @Nullable Operation completion, long
         return invocation.time();
     }
 
+    /** Returns the node to which the request was sent, or null if the history does not say. */
+    public @Nullable String node() {
+        return completion == null || completion.node() == null ? invocation.node() : completion.node();
+    }
+
     /** Returns the name under which progress is tracked: the operation's name, or {@code read-only txn}. */
     public String kind() {
         return invocation.f().equals("txn") && OperationKind.of(invocation) == OperationKind.READ

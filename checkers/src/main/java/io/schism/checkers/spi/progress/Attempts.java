@@ -127,7 +127,7 @@ final class Attempts {
                     .endedBy(attempt, Liveness.MAX_STALL)
                     .filter(Attempts::awaitedPromptResponse)
                     .ifPresent(silences::add);
-            totalStalls.progressed(attempt.end());
+            totalStalls.progressed(attempt);
         } else {
             totalStalls.failed(attempt, failure);
         }
@@ -137,7 +137,7 @@ final class Attempts {
                     .waitOf(attempt, Liveness.MAX_STALL)
                     .filter(Attempts::awaitedPromptResponse)
                     .ifPresent(kind.silences::add);
-            kind.stalls.progressed(attempt.end());
+            kind.stalls.progressed(attempt);
         } else {
             kind.stalls.failed(attempt, failure);
         }

@@ -48,7 +48,13 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
         private long earliestStart;
         private long lastProgress;
 
-        void progressed(long time) {
+        /** The node that made the last progress, if the history names it. */
+        private @Nullable String server;
+
+        /** Whether the current failures are only reads that were sent to other nodes. */
+        private boolean onlyOtherReaders;
+
+        void progressed(Attempt attempt) {
             if (last != null) {
                 if (last.end() - from() >= MIN_DURATION) {
                     ended.add(stall(false));
@@ -56,7 +62,9 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
                 current.clear();
                 last = null;
             }
-            lastProgress = time;
+            lastProgress = attempt.end();
+            server = attempt.node();
+            onlyOtherReaders = server != null;
         }
 
         /** Returns the stall from the first failure before a served attempt to its response, if it exceeds a limit. */
@@ -87,6 +95,7 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
                 earliestStart = failure.start;
             }
             earliestStart = Math.min(earliestStart, failure.start);
+            onlyOtherReaders &= !attempt.writes() && attempt.node() != null && !Objects.equals(attempt.node(), server);
             last = attempt;
             current.add(failure);
         }
@@ -96,9 +105,12 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
             ended.removeIf(stall -> stall.duration(excused) < MIN_DURATION);
         }
 
-        /** Returns the stall that lasts until now, if any. */
+        /**
+         * Returns the stall that lasts until now, if any. Final reads go on at the nodes that refuse them after the leader
+         * has served its own. That is no stall, because nobody has asked the leader since.
+         */
         Optional<Stall> permanent() {
-            return last == null ? Optional.empty() : Optional.of(stall(true));
+            return last == null || onlyOtherReaders ? Optional.empty() : Optional.of(stall(true));
         }
 
         /** Returns the stalls that may count, in order. */

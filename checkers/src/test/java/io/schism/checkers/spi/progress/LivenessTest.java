@@ -26,6 +26,7 @@ class LivenessTest {
     private final List<Operation> operations = new ArrayList<>();
     private long intervalMillis = 100;
     private @Nullable Object value;
+    private @Nullable String node;
 
     @Test
     void isValidWhileEveryKindSucceeds() {
@@ -99,6 +100,21 @@ class LivenessTest {
 
         assertThat(run().verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(run().reason()).startsWith("no operation succeeded after 20.0 s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"read, n2, VALID", "read, n1, UNKNOWN", "write, n2, UNKNOWN"})
+    void finalReadsThatOnlyFollowersRefuseAreNoStall(String f, String asked, Verdict verdict) {
+        node = "n1";
+        ok("write", 0, 4);
+        ok("read", 0, 5);
+        node = "n3";
+        send("read", 5, 15, Type.FAIL, "not-leader: ask n1");
+        node = asked;
+        send(f, 5, 15, Type.FAIL, "not-leader: ask n1");
+
+        assertThat(run().verdict()).isEqualTo(verdict);
+        assertThat(file().verdict()).isEqualTo(verdict);
     }
 
     @Test
@@ -339,6 +355,7 @@ class LivenessTest {
     }
 
     private void add(long millis, int process, Type type, String f, @Nullable Object value, @Nullable String error) {
-        operations.add(new Operation(operations.size(), millis * 1_000_000, process, type, f, null, value, error));
+        operations.add(new Operation(
+                operations.size(), millis * 1_000_000, process, type, f, null, value, error, node, null, Map.of()));
     }
 }
