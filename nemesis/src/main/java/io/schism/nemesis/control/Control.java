@@ -58,8 +58,7 @@ public record Control<P>(String description, Class<P> port) {
     public static final Control<AdminControl> ADMINISTRATION = new Control<>("an admin API", AdminControl.class);
 
     /** Upgrades and downgrades nodes. */
-    public static final Control<UpgradeControl> VERSIONS =
-            new Control<>("another version of the system", UpgradeControl.class);
+    public static final Control<UpgradeControl> VERSIONS = new Control<>("another build", UpgradeControl.class);
 
     /** Changes the settings of single nodes. */
     public static final Control<SettingsControl> SETTINGS =

@@ -2,51 +2,78 @@ package io.schism.nemesis.control;
 
 import java.util.Optional;
 
-/**
- * Upgrades nodes, and downgrades them if the system supports it. Only one version change runs at a time:
- * {@link #begin}, then either {@link #commit} or {@link #cancel}, then {@link #end}. Thread-safe.
- */
+/** The two builds between which the nodes of a run can change. Thread-safe. */
 public interface UpgradeControl {
-    /**
-     * Returns why the nodes cannot be upgraded or downgraded, with a hint, or empty if they can. Called before the run.
-     */
+    /** One of the two builds. */
+    enum Build {
+        /** The build with which the run starts. */
+        INITIAL,
+        /** The build that the user has named as the target. */
+        TARGET;
+
+        public Build other() {
+            return this == INITIAL ? TARGET : INITIAL;
+        }
+    }
+
+    /** Returns why the nodes cannot change to the target, with a hint, or empty if they can. Called before the run. */
     Optional<String> unsupportedReason();
 
-    /** Returns the version that nodes run when no change is in progress. */
-    String oldVersion();
+    /** Returns what messages call a build: its version, or else its image. */
+    String name(Build build);
 
-    /** Returns the version to change to. Equals {@link #oldVersion} after an irreversible upgrade. */
-    String newVersion();
+    /** Returns the image of the target if a change replaces containers, or empty if it installs a binary. */
+    Optional<String> targetImage();
 
-    /** Returns whether the next change is a downgrade. */
-    boolean isDowngrade();
-
-    /** Returns the version that a running node reports, or empty if it does not respond. */
-    Optional<String> version(Node node);
+    /** Returns what the system adds to a change. */
+    Steps steps();
 
     /**
-     * Prepares the cluster for nodes with the new version.
-     *
-     * @throws io.schism.nemesis.FaultException if another change is in progress or the preparation failed; nothing has
-     *     changed in that case
+     * What is particular to one system in a change of builds. Containers need none of it. A change calls {@link
+     * #prepare}, {@link #install} for each node, and {@link #conclude}, and only one is in progress at a time.
      */
-    void begin();
+    interface Steps {
+        /** The steps of a system that adds nothing. */
+        Steps NONE = new Steps() {};
 
-    /** Sets whether a dead node runs the old or the new version after its next start. The node keeps its data. */
-    void install(Node node, String version);
+        /** Returns why the system cannot change to the target, with a hint, or empty if it can. */
+        default Optional<String> unsupportedReason() {
+            return Optional.empty();
+        }
 
-    /**
-     * Makes the new version the default for every node that starts. The next version change starts from this version.
-     */
-    void commit();
+        /** Returns why the running cluster cannot change to a build now, or empty if it can. */
+        default Optional<String> obstacle(Build build) {
+            return Optional.empty();
+        }
 
-    /**
-     * Cancels the change. Call this before reverting nodes to the old version.
-     *
-     * @throws io.schism.nemesis.FaultException if the cluster rejects the cancellation; the call can be retried
-     */
-    void cancel();
+        /** Returns the version of a build, or empty if it is unknown. */
+        default Optional<String> version(Build build) {
+            return Optional.empty();
+        }
 
-    /** Ends the version change, so that another can begin. */
-    void end();
+        /** Returns the version that a running node reports, or empty if it reports none. */
+        default Optional<String> reportedVersion(Node node) {
+            return Optional.empty();
+        }
+
+        /**
+         * Prepares a healthy cluster for nodes of another build.
+         *
+         * @throws io.schism.nemesis.FaultException if that fails, after undoing it; the call can be retried
+         */
+        default void prepare(Build build) {}
+
+        /** Selects the build with which a node starts next. The node keeps its data. */
+        default void install(Node node, Build build) {}
+
+        /** Selects the build of the nodes that other faults add from now on. */
+        default void installOnAddedNodes(Build build) {}
+
+        /**
+         * Undoes {@link #prepare}, after the last node has changed or before the first one changes back. Idempotent.
+         *
+         * @throws io.schism.nemesis.FaultException if that fails; the call can be retried
+         */
+        default void conclude() {}
+    }
 }

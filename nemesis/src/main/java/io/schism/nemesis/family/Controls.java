@@ -54,6 +54,7 @@ public final class Controls {
     private final Optional<SharedClocks> clocks;
     private final NodeRenaming renaming = new NodeRenaming();
     private final Hazards hazards = new Hazards();
+    private final SharedBuilds builds = new SharedBuilds();
     private final Semaphore additions = new Semaphore(1, true);
     /** The faults whose {@link PlannedFault#LEADER} has been applied. A fault may ask for its nodes several times. */
     private final Set<Integer> renamedFor = ConcurrentHashMap.newKeySet();
@@ -95,6 +96,11 @@ public final class Controls {
     /** Returns the nodes' processes, shared by overlapping faults. */
     public SharedProcesses processes() {
         return processes;
+    }
+
+    /** Returns which build the nodes run. */
+    public SharedBuilds builds() {
+        return builds;
     }
 
     /** Returns the periods in which nodes may stop because of a fault. */

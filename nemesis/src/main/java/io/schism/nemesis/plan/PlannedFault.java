@@ -58,6 +58,14 @@ public record PlannedFault(
             List.of(true, false),
             String::valueOf);
 
+    /** The parameter that ends the workload with a fault that takes as long as the cluster needs. */
+    public static final Parameter<Boolean> ENDS_RUN = Parameter.choice(
+            "endsRun",
+            "false",
+            "end the run after this fault; `--time-limit` then defaults to 1h",
+            List.of(true, false),
+            String::valueOf);
+
     /** A placeholder fault that sets no parameters, for looking up the parameters' default values. */
     public static final PlannedFault DEFAULTS =
             new PlannedFault(1, Duration.ZERO, Duration.ZERO, "any", "usual", 0, Map.of());

@@ -60,7 +60,7 @@ public final class NoOpPorts {
                 .add(DiskControl.class, new Disks())
                 .add(MembershipControl.class, new Membership())
                 .add(AdminControl.class, new Admin())
-                .add(UpgradeControl.class, new Upgrades())
+                .add(UpgradeControl.class, new SimulatedUpgrades())
                 .add(SnapshotControl.class, new Snapshots())
                 .add(SettingsControl.class, cluster.settings())
                 .add(ClusterView.Services.class, new ClusterView.Services(List.of(SimulatedCluster.DATABASE)))
@@ -314,48 +314,6 @@ public final class NoOpPorts {
 
         @Override
         public void transferLeadership(Node to) {}
-    }
-
-    private static final class Upgrades implements UpgradeControl {
-        @Override
-        public Optional<String> unsupportedReason() {
-            return Optional.empty();
-        }
-
-        @Override
-        public String oldVersion() {
-            return "1";
-        }
-
-        @Override
-        public String newVersion() {
-            return "2";
-        }
-
-        @Override
-        public Optional<String> version(Node node) {
-            return Optional.of("1");
-        }
-
-        @Override
-        public void install(Node node, String version) {}
-
-        @Override
-        public boolean isDowngrade() {
-            return false;
-        }
-
-        @Override
-        public void begin() {}
-
-        @Override
-        public void commit() {}
-
-        @Override
-        public void cancel() {}
-
-        @Override
-        public void end() {}
     }
 
     private static final class Snapshots implements SnapshotControl {

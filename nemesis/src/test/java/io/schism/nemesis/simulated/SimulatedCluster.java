@@ -39,6 +39,7 @@ public final class SimulatedCluster implements ClusterView {
     private final SimulatedFreezer freezer = new SimulatedFreezer();
     private final SimulatedClocks clocks = new SimulatedClocks();
     private final SimulatedMessages messages = new SimulatedMessages();
+    private final SimulatedUpgrades upgrades = new SimulatedUpgrades();
     private final SimulatedContainers containers;
     private final SimulatedNames names;
     private final SimulatedResources resources;
@@ -75,7 +76,7 @@ public final class SimulatedCluster implements ClusterView {
 
     @Override
     public Optional<Boolean> healthy(Node node) {
-        return Optional.of(runs(node) && operator.member(node) && !disks.damaged(node));
+        return Optional.of(runs(node) && operator.member(node) && !disks.damaged(node) && upgrades.serves(node));
     }
 
     @Override
@@ -99,6 +100,10 @@ public final class SimulatedCluster implements ClusterView {
 
     public SimulatedProcesses processes() {
         return processes;
+    }
+
+    public SimulatedUpgrades upgrades() {
+        return upgrades;
     }
 
     public SimulatedContainers containers() {
@@ -152,7 +157,7 @@ public final class SimulatedCluster implements ClusterView {
                 .add(DiskControl.class, disks)
                 .add(MembershipControl.class, operator)
                 .add(AdminControl.class, operator)
-                .add(UpgradeControl.class, operator)
+                .add(UpgradeControl.class, upgrades)
                 .add(SnapshotControl.class, operator)
                 .add(SettingsControl.class, settings)
                 .add(ClusterView.Services.class, new ClusterView.Services(List.of(DATABASE)));

@@ -6,7 +6,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.SnapshotControl.SavedSnapshot;
-import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.spi.membership.Learners;
 import io.schism.nemesis.spi.membership.MemberReplacement;
 import java.util.ArrayList;
@@ -18,17 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
-/** Simulates membership, administration, upgrades and snapshots. Cluster-wide changes need a running majority. */
-public final class SimulatedOperator
-        implements MemberReplacement, Learners, AdminControl, UpgradeControl, SnapshotControl {
+/** Simulates membership, administration and snapshots. Cluster-wide changes need a running majority. */
+public final class SimulatedOperator implements MemberReplacement, Learners, AdminControl, SnapshotControl {
     private final SimulatedCluster cluster;
     private final List<Node> members;
     private final List<Node> grown = new ArrayList<>();
-    private final Map<Node, String> versions = new ConcurrentHashMap<>();
     private final AtomicLong writes = new AtomicLong();
     private final Set<Node> staged = ConcurrentHashMap.newKeySet();
-    private volatile boolean newer;
-    private boolean changing;
 
     SimulatedOperator(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -133,60 +128,6 @@ public final class SimulatedOperator
     public synchronized void transferLeadership(Node to) {
         requireQuorum();
         cluster.lead(to);
-    }
-
-    @Override
-    public String oldVersion() {
-        return newer ? "3.7.4" : "3.6.17";
-    }
-
-    @Override
-    public String newVersion() {
-        return newer ? "3.6.17" : "3.7.4";
-    }
-
-    @Override
-    public boolean isDowngrade() {
-        return newer;
-    }
-
-    @Override
-    public synchronized void begin() {
-        if (changing) {
-            throw new FaultException("another version change is in progress");
-        }
-        requireQuorum();
-        changing = true;
-    }
-
-    @Override
-    public synchronized void end() {
-        changing = false;
-    }
-
-    @Override
-    public Optional<String> version(Node node) {
-        return cluster.processes().state(node) == State.RUNNING
-                ? Optional.of(versions.getOrDefault(node, oldVersion()))
-                : Optional.empty();
-    }
-
-    @Override
-    public void install(Node node, String version) {
-        if (cluster.processes().state(node) != State.DEAD) {
-            throw new FaultException(node + " must be stopped first");
-        }
-        versions.put(node, version);
-    }
-
-    @Override
-    public synchronized void commit() {
-        newer = !newer;
-    }
-
-    @Override
-    public synchronized void cancel() {
-        requireQuorum();
     }
 
     /** Advances the revision on every call, to simulate client writes. */

@@ -61,7 +61,7 @@ import java.util.Set;
  * <tr><td>{@link Administration}</td><td>leadership transfer and maintenance faults</td></tr>
  * <tr><td>{@link AdminRequests}</td><td>restarts after the log entries that no workload writes</td></tr>
  * <tr><td>{@link Snapshots}</td><td>faults that restore a backup</td></tr>
- * <tr><td>{@link Upgrades}</td><td>rolling upgrades and downgrades</td></tr>
+ * <tr><td>{@link Upgrades}</td><td>upgrades of binaries, and steps such as a downgrade</td></tr>
  * <tr><td>{@link FaultControls}</td><td>any other control, for the system's own faults</td></tr>
  * <tr><td>{@link StoreFeatures}</td><td>optional requests of the {@code store} workload</td></tr>
  * <tr><td>{@link CapabilityProbe}</td><td>capabilities that only the running server can tell</td></tr>

@@ -1,10 +1,9 @@
 package io.schism.nemesis.internal.operator;
 
 import io.schism.checkers.history.Effect;
-import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.UpgradeControl;
@@ -12,42 +11,42 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Target;
-import io.schism.nemesis.spi.family.PerNode;
+import io.schism.nemesis.spi.family.Procedure;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Temporarily runs a minority on another release of the system. If that release is older, this is a downgrade
- * that is cancelled halfway.
+ * Temporarily runs a minority on the other build: an upgrade or a rollback that is cancelled halfway.
  *
  * <h2>Phases</h2>
- * The cluster is prepared, and each target restarts on the other version. After the hold time, the change is cancelled
- * and each target restarts on its original version.
+ * The targets change as in a {@link RollingUpgrade}. After the hold time, the change is cancelled and each target
+ * restarts on the build that it had.
  *
  * <h2>Failure modes</h2>
- * If the preparation fails, the cluster is unchanged. If a node does not start on the other version, all targets are
- * reverted and the injection fails.
+ * If the preparation fails, the cluster is unchanged. A node that does not serve is changed back too.
  */
-record MixedVersions(List<Node> nodes, String change, Controls controls, UpgradeControl upgrades) implements Fault {
+record MixedVersions(List<Node> nodes, VersionChange change, Controls controls) implements Fault {
     static FaultVariant variant() {
-        return FaultVariant.of("Runs a minority on the other version for a while.")
+        return FaultVariant.of("Runs a minority on the other build for a while.")
                 .causes(Effect.ROLLS_OUT, Effect.RESTARTS)
                 .verifiedBy(OperatorFaults.VERSIONS)
                 .minIntensity(Intensity.MEDIUM)
                 .minNodes(3)
                 .needs(Control.VERSIONS, UpgradeControl::unsupportedReason)
-                .named("mix", (planned, nodes, controls, random) -> {
-                    UpgradeControl upgrades = controls.get(Control.VERSIONS);
-                    return new MixedVersions(
-                            controls.draw(Target.MINORITY, planned, random),
-                            VersionChange.describeNext(upgrades),
-                            controls,
-                            upgrades);
-                });
+                .named(
+                        "mix",
+                        (planned, nodes, controls, random) -> new MixedVersions(
+                                controls.draw(Target.MINORITY, planned, random),
+                                VersionChange.next(controls),
+                                controls));
     }
 
     @Override
     public String name() {
-        return change + " of " + Node.names(nodes) + ", cancelled later";
+        return change.describe() + " of " + Node.names(nodes) + ", cancelled later";
     }
 
     @Override
@@ -56,45 +55,54 @@ record MixedVersions(List<Node> nodes, String change, Controls controls, Upgrade
     }
 
     @Override
-    public ActiveFault inject() {
-        VersionChange versions = VersionChange.change(controls, upgrades);
-        ActiveFault activeFault = ActiveFault.of(() -> versions.verify(nodes), new Rollback(versions));
-        try {
-            PerNode.of(nodes, node -> {
-                versions.change(node);
-                return () -> {}; // all nodes are reverted together, after the change is cancelled
-            });
-        } catch (FaultException e) {
-            FaultException.rollBackWithRetry(e, activeFault::close);
-            throw e;
-        }
-        return activeFault;
+    public Duration extraTimeout() {
+        return change.longest(nodes);
     }
 
-    /** Cancels the version change. After a failure, the next call resumes at the failed step. */
-    private final class Rollback implements Runnable {
-        private final VersionChange versions;
-        private boolean cancelled;
+    @Override
+    public boolean takesEffectLate() {
+        return false;
+    }
+
+    @Override
+    public Procedure inject() {
+        controls.builds().begin(change.to());
+        return new Mixture();
+    }
+
+    private final class Mixture implements Procedure {
+        private final Set<Node> reverted = new HashSet<>();
         private boolean ended;
 
-        Rollback(VersionChange versions) {
-            this.versions = versions;
+        @Override
+        public void carryOut(Surroundings run) {
+            try {
+                var _ = change.prepare(run) && change.change(nodes, Duration.ZERO, run);
+            } finally {
+                change.announceEnd(nodes.getFirst());
+            }
         }
 
         @Override
-        public synchronized void run() {
+        public Verification verify() {
+            String build = change.rollout().to();
+            return change.verify(change.changed().stream().collect(Collectors.toMap(Node::name, node -> build)));
+        }
+
+        /** Cancels the change. After a failure, the next call resumes at the failed step. */
+        @Override
+        public synchronized void close() {
             if (ended) {
                 return;
             }
-            if (!cancelled) {
-                upgrades.cancel();
-                cancelled = true;
+            controls.get(Control.VERSIONS).steps().conclude();
+            for (Node node : change.changed()) {
+                if (!reverted.contains(node)) {
+                    change.revert(node);
+                    reverted.add(node);
+                }
             }
-            PerNode.of(nodes, node -> {
-                versions.revert(node);
-                return () -> {};
-            });
-            upgrades.end();
+            controls.builds().end(change.to().other());
             ended = true;
         }
     }

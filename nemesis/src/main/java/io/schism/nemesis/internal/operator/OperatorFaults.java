@@ -6,7 +6,7 @@ import java.util.List;
 /** The families of faults that simulate operator actions. */
 public final class OperatorFaults {
     static final String MEMBERS = "the member list before and after, as the members report it";
-    static final String VERSIONS = "the version that each node reports";
+    static final String VERSIONS = "each node's image, or the version that it reports";
 
     private OperatorFaults() {}
 
@@ -26,7 +26,7 @@ public final class OperatorFaults {
                 Maintenance.family(),
                 new FaultFamily(
                         "upgrade",
-                        "Upgrades or downgrades running nodes.",
+                        "Restarts nodes on another build.",
                         List.of(RollingUpgrade.variant(), MixedVersions.variant()),
                         FaultFamily.Prerequisite.PROVISIONING),
                 Retune.family(),

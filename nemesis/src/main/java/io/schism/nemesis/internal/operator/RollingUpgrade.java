@@ -1,7 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
 import io.schism.checkers.history.Effect;
-import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
@@ -12,53 +11,44 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Parameter;
-import io.schism.nemesis.spi.family.Recovery;
-import io.schism.nemesis.spi.thread.RecurringTask;
+import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.spi.family.Procedure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Moves the nodes to another version one at a time, in random order, waiting for each to become healthy. Successive
- * injections alternate between upgrade and downgrade if the system supports downgrades.
+ * Moves all nodes to the other build, in random order. Successive injections alternate between upgrade and rollback.
  *
  * <h2>Phases</h2>
- * The cluster is prepared. Each node restarts on the new version, followed by a pause. Healing changes the remaining
- * nodes.
+ * The cluster is prepared. Each node restarts on the new build, and the next follows once the cluster is healthy.
+ * Healing changes nothing.
  *
  * <h2>Failure modes</h2>
- * A node that does not start on the new version ends the rollout and is reported. The fault is skipped while another
- * version change is in progress.
+ * A node that does not serve ends the rollout, and no later one begins. The fault is skipped while another change is in
+ * progress, or if the system cannot go back.
  */
-record RollingUpgrade(List<Node> order, Duration gap, String change, Controls controls, UpgradeControl upgrades)
-        implements Fault {
-    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
-
+record RollingUpgrade(List<Node> order, Duration gap, VersionChange change, Controls controls) implements Fault {
     private static final Parameter<Duration> GAP = Parameter.duration("gap", "500ms", "the wait between nodes");
 
     static FaultVariant variant() {
-        return FaultVariant.of(
-                        "Upgrades one node at a time. The next injection downgrades them, if the system supports it.")
+        return FaultVariant.of("Upgrades all nodes. The next injection rolls them back, if the system supports it.")
                 .causes(Effect.ROLLS_OUT, Effect.RESTARTS)
                 .verifiedBy(OperatorFaults.VERSIONS)
                 .minIntensity(Intensity.HIGH)
                 .needs(Control.VERSIONS, UpgradeControl::unsupportedReason)
-                .parameters(GAP)
+                .parameters(GAP, PlannedFault.ENDS_RUN)
                 .named("rolling", (planned, nodes, controls, random) -> {
                     List<Node> order = new ArrayList<>(nodes);
                     Collections.shuffle(order, random);
-                    UpgradeControl upgrades = controls.get(Control.VERSIONS);
-                    return new RollingUpgrade(
-                            order, planned.get(GAP), VersionChange.describeNext(upgrades), controls, upgrades);
+                    return new RollingUpgrade(order, planned.get(GAP), VersionChange.next(controls), controls);
                 });
     }
 
     @Override
     public String name() {
-        return "rolling " + change + " of "
+        return "rolling " + change.describe() + " of "
                 + String.join("-", order.stream().map(Node::name).toList());
     }
 
@@ -68,40 +58,49 @@ record RollingUpgrade(List<Node> order, Duration gap, String change, Controls co
     }
 
     @Override
-    public ActiveFault inject() {
-        VersionChange versions = VersionChange.change(controls, upgrades);
-        List<Node> done = new CopyOnWriteArrayList<>();
-        AtomicBoolean ended = new AtomicBoolean();
-        upgrades.commit();
-        RecurringTask rollout = RecurringTask.start(name(), gap, round -> {
-            Node node = order.get(round);
-            versions.change(node);
-            done.add(node);
-            Recovery.awaitUnlessStopped(controls, node, RECOVERY_TIMEOUT);
-            return round + 1 < order.size();
-        });
-        return ActiveFault.of(() -> verify(versions.verify(done), rollout), () -> {
-            rollout.close();
-            for (Node node : order) {
-                if (!done.contains(node)) {
-                    versions.change(node);
-                    done.add(node);
-                    Recovery.awaitUnlessStopped(controls, node, RECOVERY_TIMEOUT);
-                }
-            }
-            if (!ended.get()) {
-                // The verification has seen only the first nodes.
-                versions.requireChanged(order);
-                upgrades.end();
-                ended.set(true);
-            }
-        });
+    public Duration extraTimeout() {
+        return change.longest(order).plus(gap.multipliedBy(order.size()));
     }
 
-    private static Verification verify(Verification measured, RecurringTask rollout) {
-        return new Verification(
-                measured.verified() && rollout.failure().isEmpty(),
-                measured.message() + rollout.failureSuffix(),
-                measured.measurements());
+    @Override
+    public boolean takesEffectLate() {
+        return false;
+    }
+
+    @Override
+    public Procedure inject() {
+        controls.builds().begin(change.to());
+        UpgradeControl.Steps steps = controls.get(Control.VERSIONS).steps();
+        return new Procedure() {
+            @Override
+            public void carryOut(Surroundings run) {
+                boolean ended = false;
+                try {
+                    if (!change.prepare(run)) {
+                        controls.builds().end(change.to().other());
+                        ended = true;
+                        return;
+                    }
+                    steps.installOnAddedNodes(change.to());
+                    if (change.change(order, gap, run) && change.whenHealthy(run, steps::conclude)) {
+                        controls.builds().end(change.to());
+                        ended = true;
+                    }
+                } finally {
+                    if (!ended) {
+                        controls.builds().abandon();
+                    }
+                    change.announceEnd(order.getFirst());
+                }
+            }
+
+            @Override
+            public Verification verify() {
+                return change.verify(change.rollout().measurements());
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 }

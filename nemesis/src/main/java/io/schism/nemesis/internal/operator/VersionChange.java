@@ -1,85 +1,218 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.VersionOrder;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
+import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.UpgradeControl;
+import io.schism.nemesis.control.UpgradeControl.Build;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.internal.verification.Readings;
-import io.schism.nemesis.internal.verification.Readings.Reading;
+import io.schism.nemesis.family.SharedBuilds.Progress;
+import io.schism.nemesis.family.SharedBuilds.Step;
+import io.schism.nemesis.family.SharedProcesses.Hold;
+import io.schism.nemesis.spi.family.Procedure.Surroundings;
+import io.schism.nemesis.spi.upgrade.Rollout;
+import io.schism.nemesis.spi.upgrade.Rollout.Member;
+import io.schism.nemesis.spi.upgrade.Rollout.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /**
- * One upgrade or downgrade of the system under test. Restarts nodes on another version and tracks the version of each.
- * For a node that another fault has stopped, the last reported version is used. Thread-safe.
+ * Moves nodes to the other build one at a time, each only while the cluster is healthy. It stops at a node that does
+ * not serve, and leaves that on the new build. Not thread-safe.
  */
 final class VersionChange {
     private final Controls controls;
     private final UpgradeControl upgrades;
-    private final String from;
-    private final String to;
-    private final Map<Node, String> reportedVersions = new ConcurrentHashMap<>();
+    private final NodeInstaller installer;
+    private final Build to;
+    private final Map<Node, Member> members = new LinkedHashMap<>();
+    private Outcome outcome = Outcome.INCOMPLETE;
+    private String obstacle = "";
 
-    private VersionChange(Controls controls, UpgradeControl upgrades) {
+    private VersionChange(Controls controls, UpgradeControl upgrades, Build to) {
         this.controls = controls;
         this.upgrades = upgrades;
-        this.from = upgrades.oldVersion();
-        this.to = upgrades.newVersion();
+        this.installer = new NodeInstaller(controls, upgrades);
+        this.to = to;
     }
 
     /**
-     * Begins a version change.
+     * Returns the next change without beginning it.
      *
-     * @throws FaultSkippedException if another change is in progress or the cluster is not ready
+     * @throws FaultSkippedException if another is in progress, or the system cannot make it
      */
-    static VersionChange change(Controls controls, UpgradeControl upgrades) {
+    static VersionChange next(Controls controls) {
+        UpgradeControl upgrades = controls.get(Control.VERSIONS);
+        Build to = controls.builds().next();
+        upgrades.steps().obstacle(to).ifPresent(reason -> {
+            throw new FaultSkippedException(reason);
+        });
+        return new VersionChange(controls, upgrades, to);
+    }
+
+    Build to() {
+        return to;
+    }
+
+    /** Returns a phrase such as {@code upgrade to 3.7.4} or {@code rollback to 3.6.17}. */
+    String describe() {
+        String from = upgrades.name(to.other());
+        String name = upgrades.name(to);
+        boolean older = VersionOrder.isNumbered(from) && VersionOrder.isOlder(name, from);
+        return (to == Build.INITIAL ? "rollback" : older ? "downgrade" : "upgrade") + " to " + name;
+    }
+
+    /** Returns how long changing these nodes can take once the run is ending. */
+    Duration longest(List<Node> nodes) {
+        Duration replacements = controls.find(Control.CONTAINERS)
+                .filter(any -> upgrades.targetImage().isPresent())
+                .map(containers -> nodes.stream().map(containers::timeout).reduce(Duration.ZERO, Duration::plus))
+                .orElse(Duration.ZERO);
+        return HealthWait.longest(controls).multipliedBy(2L * nodes.size() + 2).plus(replacements);
+    }
+
+    /** Prepares the cluster, and returns whether it is ready for the first node. If not, nothing has changed. */
+    boolean prepare(Surroundings run) {
         try {
-            upgrades.begin();
+            return whenHealthy(run, () -> upgrades.steps().prepare(to));
         } catch (FaultException e) {
-            throw FaultSkippedException.ifRolledBack(e);
+            if (!FaultException.rolledBack(e)) {
+                throw e;
+            }
+            obstacle = String.valueOf(e.getMessage());
+            return false;
         }
-        return new VersionChange(controls, upgrades);
     }
 
-    /** Describes the next change, such as {@code upgrade to 3.7.4} or {@code downgrade to 3.6.17}. */
-    static String describeNext(UpgradeControl upgrades) {
-        return (upgrades.isDowngrade() ? "downgrade to " : "upgrade to ") + upgrades.newVersion();
-    }
-
-    /** Restarts the node on the new version. */
-    void change(Node node) {
-        restartOn(node, to);
-    }
-
-    /** Restarts the node on its original version. */
-    void revert(Node node) {
-        restartOn(node, from);
-    }
-
-    private void restartOn(Node node, String version) {
-        controls.processes().whileDead(node, dead -> upgrades.install(dead, version));
-    }
-
-    /** Verifies that the nodes report the new version. */
-    Verification verify(List<Node> nodes) {
-        return Readings.ofRunning(nodes, controls.processes(), this::read);
-    }
-
-    /** Throws a {@link FaultException} if a node that was changed reports another version than the new one. */
-    void requireChanged(List<Node> nodes) {
+    /** Changes the nodes in order, and returns whether all of them serve. */
+    boolean change(List<Node> nodes, Duration gap, Surroundings run) {
         for (Node node : nodes) {
-            upgrades.version(node).filter(version -> !version.equals(to)).ifPresent(version -> {
-                throw new FaultException(node + " runs version " + version + " instead of " + to);
-            });
+            if (!members.isEmpty() && !(Polling.sleep(gap) && awaitHealthy(run))) {
+                return false;
+            }
+            restart(node, run);
+            if (!awaitHealthy(run)) {
+                return false;
+            }
+            installer.require(node, to);
+            announce(Step.SERVING, node, node + " serves on " + upgrades.name(to));
         }
+        outcome = Outcome.COMPLETED;
+        return true;
     }
 
-    private Reading read(Node node) {
-        upgrades.version(node).ifPresent(version -> reportedVersions.put(node, version));
-        String version = reportedVersions.getOrDefault(node, "unknown");
-        return new Reading(version.equals(to), node + " runs version " + version, version);
+    private void restart(Node node, Surroundings run) {
+        announce(Step.STOPPING, node, node + " is about to stop for the " + describe());
+        long stoppedAt = run.now();
+        Hold stopped = installer.install(node, to);
+        members.put(node, new Member(node.name(), stoppedAt, OptionalLong.empty()));
+        try {
+            stopped.close();
+        } catch (FaultException e) {
+            // The new build may have exited at once, which the supervisor judges.
+            obstacle = String.valueOf(e.getMessage());
+            return;
+        }
+        announce(Step.STARTED, node, node + " has started on " + upgrades.name(to));
+    }
+
+    /** Runs a step once the cluster is healthy, and again if it fails beside another fault. */
+    boolean whenHealthy(Surroundings run, Runnable step) {
+        while (awaitHealthy(run)) {
+            long start = run.now();
+            try {
+                step.run();
+                return true;
+            } catch (FaultException e) {
+                boolean disturbed = run.undisturbedFor().toNanos() < run.now() - start;
+                if (!disturbed || run.ending() || !FaultException.rolledBack(e)) {
+                    throw e;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean awaitHealthy(Surroundings run) {
+        HealthWait.Result result = new HealthWait(controls, run)
+                .await(node -> members.computeIfPresent(
+                        node,
+                        (same, member) -> member.servingAt().isPresent()
+                                ? member
+                                : new Member(member.node(), member.stoppedAt(), OptionalLong.of(run.now()))));
+        switch (result) {
+            case HealthWait.Healthy _ -> obstacle = "";
+            case HealthWait.Interrupted(String reason) -> giveUp(Outcome.INCOMPLETE, reason);
+            case HealthWait.Stalled(List<Node> nodes, Duration waited) -> {
+                // Before the first node, the check of the run's recovery is left to judge the cluster.
+                boolean failed =
+                        !members.isEmpty() && controls.builds().referee().stalled(nodes, waited);
+                giveUp(
+                        failed ? Outcome.FAILED : Outcome.INCOMPLETE,
+                        (nodes.isEmpty() ? "the cluster was not healthy" : Node.names(nodes) + " did not serve")
+                                + (obstacle.isEmpty() ? "" : " (" + obstacle + ")"));
+            }
+        }
+        return result instanceof HealthWait.Healthy;
+    }
+
+    private void giveUp(Outcome result, String reason) {
+        outcome = result;
+        obstacle = reason;
+    }
+
+    /** Reports the end of the change. {@code fallback} stands in for the last node if none has changed. */
+    void announceEnd(Node fallback) {
+        announce(Step.DONE, changed().isEmpty() ? fallback : changed().getLast(), "the " + describe() + " has ended");
+    }
+
+    private void announce(Step step, Node node, String description) {
+        controls.builds().announce(new Progress(step, to, node, description));
+    }
+
+    /** Returns the nodes that have been given the new build. */
+    List<Node> changed() {
+        return List.copyOf(members.keySet());
+    }
+
+    /** Restarts a node on the build that it had before, without waiting for it. */
+    void revert(Node node) {
+        installer.install(node, to.other()).close();
+    }
+
+    Rollout rollout() {
+        return new Rollout(
+                to == Build.INITIAL,
+                upgrades.name(to.other()),
+                upgrades.name(to),
+                outcome,
+                List.copyOf(members.values()));
+    }
+
+    /** A node that does not serve on the new build shows that the fault has happened. */
+    Verification verify(Map<String, Object> measurements) {
+        List<String> clauses = new ArrayList<>();
+        String downtimes = members.values().stream()
+                .flatMap(member -> member.servingAt().stream()
+                        .mapToObj(
+                                serving -> member.node() + " after " + Formats.duration(serving - member.stoppedAt())))
+                .collect(Collectors.joining(", "));
+        if (!downtimes.isEmpty()) {
+            clauses.add("serving on " + upgrades.name(to) + ": " + downtimes);
+        }
+        if (outcome != Outcome.COMPLETED) {
+            clauses.add("the " + describe() + " was given up" + (obstacle.isEmpty() ? "" : ": " + obstacle));
+        }
+        return new Verification(outcome != Outcome.INCOMPLETE, String.join("; ", clauses), measurements);
     }
 }

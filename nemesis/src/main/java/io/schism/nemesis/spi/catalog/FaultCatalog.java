@@ -21,6 +21,7 @@ import io.schism.nemesis.spi.event.FileEvents;
 import io.schism.nemesis.spi.event.LogEvents;
 import io.schism.nemesis.spi.event.MessageEvents;
 import io.schism.nemesis.spi.event.RoleEvents;
+import io.schism.nemesis.spi.event.UpgradeEvents;
 import io.schism.nemesis.spi.plan.AvailableFaults;
 import io.schism.nemesis.spi.plan.Plan;
 import java.net.URL;
@@ -75,7 +76,12 @@ public final class FaultCatalog {
         families.addAll(OperatorFaults.families());
         providers.forEach(provider -> families.addAll(provider.families()));
         List<EventSource> sources = new ArrayList<>(List.of(
-                new RoleEvents(), new LogEvents(), new FileEvents(), new MessageEvents(), new CompactionEvents()));
+                new RoleEvents(),
+                new LogEvents(),
+                new FileEvents(),
+                new MessageEvents(),
+                new CompactionEvents(),
+                new UpgradeEvents()));
         providers.forEach(provider -> sources.addAll(provider.eventSources()));
         return new FaultCatalog(
                 families,

@@ -27,6 +27,7 @@ final class ActiveFaults {
     private final Set<Integer> restarting = new HashSet<>();
 
     private long removals;
+    private long lastRemoval = System.nanoTime();
     private Duration longestExtraTimeout = Duration.ZERO;
 
     /** Whether a fault may be injected alongside the active faults. */
@@ -155,6 +156,7 @@ final class ActiveFaults {
     synchronized void remove(int id) {
         if (impacts.remove(id) != null) {
             removals++;
+            lastRemoval = System.nanoTime();
         }
         ends.remove(id);
         restarting.remove(id);
@@ -174,6 +176,13 @@ final class ActiveFaults {
     /** Returns the number of active faults. */
     synchronized int size() {
         return impacts.size();
+    }
+
+    /** Returns for how long no fault but this one has been active. */
+    synchronized Duration aloneFor(int id) {
+        return impacts.keySet().stream().anyMatch(other -> other != id)
+                ? Duration.ZERO
+                : Duration.ofNanos(System.nanoTime() - lastRemoval);
     }
 
     /** Returns the number of faults that have ended. */

@@ -16,6 +16,7 @@ import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.spi.PartialInjectionException;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nemesis.spi.family.Procedure;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Aborted;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Before;
@@ -297,11 +298,38 @@ final class FaultRun implements Runnable {
             begun(fault, startNanos, before);
             settled.countDown();
             releaseStartingEvent();
+            if (activeFault instanceof Procedure procedure) {
+                carryOut(procedure);
+                activeSince = events.now();
+            }
             verifyAndHold(activeFault, fault.takesEffectLate() ? options.verifyGracePeriod() : Duration.ZERO);
             planned.until().ifPresent(this::reportEnd);
         } finally {
             held = Duration.ofNanos(events.now() - activeSince);
             heal(activeFault, aftermath);
+        }
+    }
+
+    private void carryOut(Procedure procedure) {
+        try {
+            procedure.carryOut(new Procedure.Surroundings() {
+                @Override
+                public long now() {
+                    return events.now();
+                }
+
+                @Override
+                public Duration undisturbedFor() {
+                    return activeFaults.aloneFor(planned.id());
+                }
+
+                @Override
+                public boolean ending() {
+                    return stopping.getCount() == 0;
+                }
+            });
+        } catch (FaultException e) {
+            problem(NemesisProblem.Kind.NOT_INJECTED, name + " failed: " + e.getMessage());
         }
     }
 

@@ -59,6 +59,7 @@ public final class Nemesis implements AutoCloseable {
     private final Map<Integer, CountDownLatch> releases = new ConcurrentHashMap<>();
 
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private final List<FaultRun> finales = new CopyOnWriteArrayList<>();
     private int lastId;
 
     /**
@@ -196,6 +197,11 @@ public final class Nemesis implements AutoCloseable {
     /** Returns whether this nemesis has been asked to stop. Thread-safe. */
     public boolean stopped() {
         return stopping.getCount() == 0;
+    }
+
+    /** Returns whether a fault that {@linkplain PlannedFault#ENDS_RUN ends the run} is over. Thread-safe. */
+    public boolean finished() {
+        return finales.stream().anyMatch(FaultRun::ended);
     }
 
     /** Returns whether a fault that {@link #inject} returned has yet to end. Thread-safe. */
@@ -347,6 +353,14 @@ public final class Nemesis implements AutoCloseable {
         FaultRun run = new FaultRun(fault, catalog, controls, timeouts, activeFaults, events, healer, stopping);
         if (fault.on().isEmpty()) {
             activeFaults.enqueue(fault.id());
+        }
+        // A later fault of the plan may cause the event at once. Only a trigger that names a node may block to be
+        // armed.
+        fault.on()
+                .filter(trigger -> trigger.get(Trigger.NODE).equals(Trigger.NODE.defaultValue()))
+                .ifPresent(run::arm);
+        if (fault.get(PlannedFault.ENDS_RUN)) {
+            finales.add(run);
         }
         launch("nemesis fault " + fault.id(), run);
         return Optional.of(run);

@@ -19,6 +19,8 @@ import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.NoOpPorts;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.simulated.SimulatedSurroundings;
+import io.schism.nemesis.spi.family.Procedure;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -47,7 +49,7 @@ class FaultContractTest {
         SimulatedCluster cluster = new SimulatedCluster(5);
         Fault fault = create(label, cluster.allControls());
 
-        ActiveFault activeFault = fault.inject();
+        ActiveFault activeFault = inject(fault);
 
         assertThat(awaitVerified(activeFault, cluster))
                 .as(activeFault.verify().message())
@@ -91,7 +93,7 @@ class FaultContractTest {
         Fault fault = create(label, inert.controls());
 
         Verification verification;
-        try (ActiveFault activeFault = fault.inject()) {
+        try (ActiveFault activeFault = inject(fault)) {
             verification = activeFault.verify();
         } catch (FaultException e) {
             return;
@@ -128,9 +130,17 @@ class FaultContractTest {
         Controls requiredControls = cluster.controls(variant.needs());
 
         assertThat(variant.unsupportedReason(requiredControls)).isEmpty();
-        try (ActiveFault activeFault = create(label, requiredControls).inject()) {
+        try (ActiveFault activeFault = inject(create(label, requiredControls))) {
             assertThat(awaitVerified(activeFault, cluster)).isTrue();
         }
+    }
+
+    private static ActiveFault inject(Fault fault) {
+        ActiveFault activeFault = fault.inject();
+        if (activeFault instanceof Procedure procedure) {
+            procedure.carryOut(new SimulatedSurroundings());
+        }
+        return activeFault;
     }
 
     private static boolean awaitVerified(ActiveFault activeFault, SimulatedCluster cluster)

@@ -20,14 +20,14 @@ public final class Settings {
     private Settings() {}
 
     /**
-     * Validates the given values and fills in the defaults.
+     * Validates the given values and fills in the defaults. Ignores {@link Upgrades#TO} unless it is declared.
      *
      * @throws UsageException if a key is unknown or a value is invalid; the message is one line with a hint
      */
     public static Settings of(List<Parameter<?>> declared, Map<String, String> overrides) {
         List<String> names = declared.stream().<String>map(Parameter::name).toList();
         for (String name : overrides.keySet()) {
-            if (declared.stream().noneMatch(setting -> setting.matches(name))) {
+            if (!name.equals(Upgrades.TO) && declared.stream().noneMatch(setting -> setting.matches(name))) {
                 throw unknown(name, names);
             }
         }

@@ -4,6 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.spi.environment.Placement;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.control.Control;
+import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
@@ -48,7 +49,10 @@ public final class Capabilities {
         if (placement != Placement.PROCESSES) {
             unprobed.add(Control.CLOCKS);
         }
-        if (environment.provisioning().isPresent()) {
+        if (environment.provisioning().isPresent()
+                && controls.find(Control.VERSIONS)
+                        .flatMap(builds -> builds.steps().version(UpgradeControl.Build.TARGET))
+                        .isPresent()) {
             unprobed.add(Control.VERSIONS);
         }
         unprobed.removeIf(control -> controls.find(control).isEmpty());

@@ -7,7 +7,6 @@ import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.FaultChanged;
 import io.schism.api.spi.system.FaultControls;
 import io.schism.api.spi.system.Snapshots;
-import io.schism.api.spi.system.Upgrades;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
@@ -224,15 +223,13 @@ public final class FaultPlanning {
                 .add(MemoryControl.class, environment.memory())
                 .add(NameControl.class, environment.names())
                 .add(NameCache.Source.class, environment.nameCaches())
+                .add(UpgradeControl.class, new RunBuilds(configuration, environment, system))
                 .add(DiskControl.class, environment.disks());
         if (system instanceof Membership membership) {
             controls.add(MembershipControl.class, membership.membership(environment));
         }
         if (system instanceof Administration administration) {
             controls.add(AdminControl.class, administration.admin(environment));
-        }
-        if (system instanceof Upgrades upgrades) {
-            controls.add(UpgradeControl.class, upgrades.upgrades(environment));
         }
         if (system instanceof Snapshots snapshots) {
             controls.add(SnapshotControl.class, snapshots.snapshots(environment));

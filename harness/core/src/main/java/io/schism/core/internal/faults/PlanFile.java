@@ -3,6 +3,7 @@ package io.schism.core.internal.faults;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
+import io.schism.core.spi.options.PlanSources;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.PlannedFault;
@@ -12,14 +13,8 @@ import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.spec.FaultPlan;
-import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.RunStore;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -28,10 +23,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * The faults of {@code --plan}: those of a test file, or of a run's {@code faults.jsonl}. Any module or plug-in can
- * ship a test file as {@code META-INF/schism/plans/NAME.yaml}, which is then {@code builtin:NAME}.
- */
+/** The faults of {@code --plan}. */
 public final class PlanFile implements FaultSource {
 
     /** The load that follows the last fault of a plan that is run on its own. */
@@ -48,9 +40,7 @@ public final class PlanFile implements FaultSource {
      * @throws UsageException if the file is unreadable, invalid, or empty without being that of a run
      */
     PlanFile(Plugins plugins, FaultPlan source, Duration timeLimit) {
-        FaultPlan.Inline faults = source instanceof FaultPlan.Reference file
-                ? read(plugins, Path.of(file.location()))
-                : (FaultPlan.Inline) source;
+        FaultPlan.Inline faults = PlanSources.read(plugins, source);
         this.catalog = plugins.faults();
         this.timeLimit = timeLimit;
         this.plan = faults.plan();
@@ -63,43 +53,13 @@ public final class PlanFile implements FaultSource {
 
     /** Returns the test that injects a plan. A fault that waits for an event gets the default time limit to do so. */
     public static TestSpec asTest(Plugins plugins, Path file) {
-        FaultPlan.Inline faults = read(plugins, file);
+        FaultPlan.Inline faults = PlanSources.read(plugins, file);
         Duration limit = faults.plan().faults().stream()
                 .map(fault -> fault.end().plus(fault.on().isPresent() ? TestSpec.EMPTY.get(TestKey.TIME_LIMIT) : TAIL))
                 .max(Comparator.naturalOrder())
                 .orElse(TAIL);
-        return testIn(plugins, file)
-                .orElseGet(() -> TestSpec.EMPTY.withPlan(faults))
-                .withDefault(TestKey.TIME_LIMIT, limit);
-    }
-
-    private static FaultPlan.Inline read(Plugins plugins, Path file) {
-        FaultPlan.Inline faults = testIn(plugins, file)
-                .map(test -> test.inlinePlan()
-                        .orElseThrow(() -> new UsageException(
-                                "--plan " + file + " lists no faults under plan; run it with schism test FILE")))
-                .orElseGet(() -> FaultPlan.Inline.readLog(file));
-        if (faults.steps().isEmpty() && !RunStore.isFaultLog(file)) {
-            throw new UsageException("--plan " + file + " has no faults; add one, or use --faults none");
-        }
-        return faults;
-    }
-
-    /** Reads a test file, which may be built in; empty for another kind of file. */
-    private static Optional<TestSpec> testIn(Plugins plugins, Path file) {
-        if (!file.toString().startsWith(TestSpec.BUILTIN)) {
-            return Optional.of(file).filter(TestFile::hasExtension).map(TestFile::read);
-        }
-        String name = file.toString().substring(TestSpec.BUILTIN.length());
-        try (InputStream found = plugins.classLoader().getResourceAsStream("META-INF/schism/plans/" + name + ".yaml")) {
-            if (found == null) {
-                throw new UsageException(
-                        file + " does not exist; add the --plugin that has it, or see schism replay --list");
-            }
-            return Optional.of(TestFile.parse(new String(found.readAllBytes(), StandardCharsets.UTF_8)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        TestSpec test = PlanSources.testIn(plugins, file).orElseGet(() -> TestSpec.EMPTY.withPlan(faults));
+        return PlanSources.withRoomForPlan(plugins, test).withDefault(TestKey.TIME_LIMIT, limit);
     }
 
     @Override

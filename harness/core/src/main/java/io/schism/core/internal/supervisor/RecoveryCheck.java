@@ -383,13 +383,45 @@ public final class RecoveryCheck {
     }
 
     private String stalled(List<Node> nodes, List<Node> needed, String signature, String symptom, Duration duration) {
-        long now = supervisor.now();
         String message = symptom + " within " + Formats.duration(duration.toNanos()) + " after healing";
-        Optional<String> doubt = run.obstacle()
+        return record(nodes, signature, message, doubtOfStall(nodes, needed, signature, duration));
+    }
+
+    /**
+     * Records that nodes have not served during an upgrade, and returns whether that is a failure.
+     *
+     * @param nodes empty if each has served at some time, but the cluster was never healthy
+     * @param waited for how long no other fault was active
+     */
+    boolean stalledInUpgrade(List<Node> nodes, Duration waited) {
+        String when = " for " + Formats.duration(waited.toNanos()) + " during an upgrade";
+        if (nodes.isEmpty()) {
+            var _ = record(
+                    nodes, CLUSTER_NOT_READY, "the cluster was not healthy" + when, Optional.of("each node served"));
+            return false;
+        }
+        Node first = nodes.stream()
+                .filter(node -> controls.builds().installed(node).isPresent())
+                .findFirst()
+                .orElse(nodes.getFirst());
+        String lastLine = log(first, LOG_LINES).stream()
+                .filter(line -> !line.isBlank())
+                .reduce((earlier, later) -> later)
+                .map(line -> "; the last line of " + first + "'s log is: " + line)
+                .orElse("");
+        String signature = 2 * nodes.size() < environment.nodes().size() ? NODE_NOT_READY : CLUSTER_NOT_READY;
+        Optional<String> doubt = doubtOfStall(nodes, environment.nodes(), signature, waited);
+        String message = Node.names(nodes) + " did not serve" + when + supervisor.describeBuild(first) + lastLine;
+        var _ = record(nodes, signature, message, doubt);
+        return doubt.isEmpty();
+    }
+
+    private Optional<String> doubtOfStall(List<Node> nodes, List<Node> needed, String signature, Duration duration) {
+        long now = supervisor.now();
+        return run.obstacle()
                 .or(() -> doubt(nodes, duration))
                 .or(() -> supervisor.allAlive(needed) ? Optional.empty() : Optional.of("a node was down"))
                 .or(() -> starvation(nodes, signature, duration, now));
-        return record(nodes, signature, message, doubt);
     }
 
     private String record(List<Node> nodes, String signature, String message, Optional<String> doubt) {

@@ -95,6 +95,7 @@ public final class Supervisor implements AutoCloseable {
     private final ScheduledExecutorService sampler =
             Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-load"));
     private final Set<Node> lostMembers = ConcurrentHashMap.newKeySet();
+    private final Set<Node> crashed = ConcurrentHashMap.newKeySet();
     private final AtomicLong restarts = new AtomicLong();
 
     /** The nodes that have exited and not been ready since, with their unexcused exits. Confined to the inspector. */
@@ -197,7 +198,7 @@ public final class Supervisor implements AutoCloseable {
         ProcessExit exit = diagnosis.exit();
         Node node = exit.node();
         long time = Math.max(0, exit.noticedAt() - origin);
-        String message = diagnosis.describe(time);
+        String message = diagnosis.describe(time) + describeBuild(node);
         boolean member = exit.companion().isEmpty() && environment.nodes().contains(node);
         if (exit.companion().isEmpty()) {
             events.publish(new ProcessExited(time, node, false));
@@ -247,6 +248,7 @@ public final class Supervisor implements AutoCloseable {
 
     private void recordFailure(SystemFailure kind, ExitDiagnosis diagnosis, long time, String message) {
         String node = diagnosis.exit().node().name();
+        crashed.add(diagnosis.exit().node());
         int limit = kind == SystemFailure.CRASH ? MAX_REPEATS : 1;
         if (repeats.merge(List.of(node, kind.id(), diagnosis.signature()), 1, Integer::sum) <= limit) {
             Incident.NodeFacts facts =
@@ -271,6 +273,19 @@ public final class Supervisor implements AutoCloseable {
                     Incident.NodeFacts.NONE,
                     log));
         }
+    }
+
+    /** Returns whether an exit of the node has been recorded as a failure. */
+    boolean hasCrashed(Node node) {
+        return crashed.contains(node);
+    }
+
+    /** Returns a clause that names the node's build if a fault has changed that, or else nothing. */
+    String describeBuild(Node node) {
+        return controls.builds()
+                .installed(node)
+                .map(build -> "; " + node + " had been changed to " + build)
+                .orElse("");
     }
 
     boolean isLost(Node node) {

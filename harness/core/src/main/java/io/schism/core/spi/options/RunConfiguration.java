@@ -6,6 +6,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.EnvironmentRequest.Containers;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.system.Upgrades;
 import io.schism.api.spi.system.UserData;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -449,8 +450,10 @@ public final class RunConfiguration {
     public SystemOptions systemOptions(boolean changesVersions, Consumer<String> progress) {
         Optional<ContainerImages> images =
                 environmentProvider() instanceof ContainerImages engine ? Optional.of(engine) : Optional.empty();
+        boolean seesTarget = system().parameters().stream()
+                .anyMatch(setting -> setting.name().equals(Upgrades.TO));
         return new SystemOptions(
-                settings(),
+                seesTarget ? settings() : Upgrades.withoutTarget(settings()),
                 program(),
                 workload(),
                 images,

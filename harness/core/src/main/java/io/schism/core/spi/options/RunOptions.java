@@ -7,6 +7,7 @@ import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.TrialSettings;
+import io.schism.api.spi.system.Upgrades;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
@@ -70,6 +71,7 @@ public final class RunOptions {
             test = resolved.test();
             droppedSettings = resolved.dropped();
         }
+        test = PlanSources.withRoomForPlan(registry, test);
         DatabaseProvider system = selectedSystem(registry);
         Secrets.mark(system.secretSettings());
         test = test.withSettings(Map.of()); // seals what the system has just marked
@@ -111,7 +113,8 @@ public final class RunOptions {
                 || !(environment instanceof ImageStore.Provider reader)) {
             throw new UsageException("--compose defines the nodes and their images; omit --env, --image and --binary");
         }
-        Map<String, String> given = new TreeMap<>(test.get(TestKey.SET));
+        Map<String, String> explicit = Upgrades.withoutTarget(test.get(TestKey.SET));
+        Map<String, String> given = new TreeMap<>(explicit);
         given.replaceAll((name, value) -> Secrets.reveal(value));
         Path file = Path.of(test.get(TestKey.COMPOSE));
         Compose compose = reader.readCompose(
@@ -120,7 +123,7 @@ public final class RunOptions {
                 system instanceof TrialSettings early ? early.forTrial(given) : system,
                 test.find(TestKey.HELPER_IMAGE),
                 composeVariables(system),
-                system instanceof ComposeSettings settings ? settings.serverOptions(test.get(TestKey.SET)) : List.of());
+                system instanceof ComposeSettings settings ? settings.serverOptions(explicit) : List.of());
         int nodes = test.find(TestKey.NODES).orElse(compose.nodes());
         if (nodes != compose.nodes()) {
             throw new UsageException(
@@ -135,6 +138,7 @@ public final class RunOptions {
         system.parameters()
                 .forEach(setting -> variables.put(Compose.variableFor(setting.name()), setting.defaultValue()));
         test.get(TestKey.SET).forEach((name, value) -> variables.put(Compose.variableFor(name), Secrets.reveal(value)));
+        variables.remove(Compose.variableFor(Upgrades.TO)); // the nodes start alike, whatever they change to
         return variables;
     }
 

@@ -23,6 +23,7 @@ import io.schism.core.internal.progress.UnansweredWrites;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.supervisor.RecoveryCheck;
 import io.schism.core.internal.supervisor.Supervisor;
+import io.schism.core.internal.supervisor.UpgradeReferee;
 import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.engine.PhaseEnd;
 import io.schism.core.spi.engine.Recorder;
@@ -31,6 +32,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.recording.RunRecording;
 import io.schism.core.spi.recording.UnsavedWrites;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.family.SharedBuilds;
 import io.schism.nemesis.spi.lifecycle.NemesisProblem;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.spec.TestKey;
@@ -63,6 +65,7 @@ final class RunRecovery implements RecoveryCheck.Run {
     private final RunRecording recording;
     private final RunProgress progress;
     private final Duration stallLimit;
+    private final Supervisor supervisor;
     private final RecoveryCheck check;
     private final UnansweredWrites unanswered = new UnansweredWrites();
     private final IdleControl idle;
@@ -95,6 +98,7 @@ final class RunRecovery implements RecoveryCheck.Run {
                 configuration.readyTimeout()));
         this.stallLimit = Collections.max(List.of(MIN_STALL, elections, starts))
                 .plusSeconds(configuration.get(TestKey.PRELOAD) / SNAPSHOT_BYTES_PER_SECOND);
+        this.supervisor = supervisor;
         this.check = new RecoveryCheck(supervisor, stallLimit, this);
     }
 
@@ -110,6 +114,12 @@ final class RunRecovery implements RecoveryCheck.Run {
         if (system.pinsClients()) {
             events.subscribeRequired(RunEvent.class, unanswered::accept);
         }
+    }
+
+    /** Returns what judges the nodes during an upgrade, which is given up once the run {@code endsEarly}. */
+    SharedBuilds.Referee referee(BooleanSupplier endsEarly) {
+        return new UpgradeReferee(
+                supervisor, check, configuration.readyTimeout(), () -> progress.stopped() || endsEarly.getAsBoolean());
     }
 
     /** Holds up the next fault for a replica that seems stuck, if the run has enough time left to establish that. */

@@ -193,6 +193,7 @@ public final class TestRun {
             }
             RunRecovery recovery = new RunRecovery(run, recording, supervisor);
             recovery.watch(run.system(), environment, clients);
+            deployment.controls().builds().referee(recovery.referee(() -> endsEarly() || broken.getAsBoolean()));
             progress().enter(Phase.RUNNING);
             failFast.workloadStarted();
             run.planning().reportSlowFailover(deployment.controls(), run.progressLog());
@@ -202,7 +203,7 @@ public final class TestRun {
                             new CoverageFeedback(
                                     events(), recording.coverage, recording.nodes, clients, recovery::awaitAdvance));
             companion.ifPresent(code -> code.started(cluster().orElseThrow()));
-            load.runMainPhase(clients, this::endsEarly);
+            load.runMainPhase(clients, () -> endsEarly() || nemesis.finished());
             companion.map(Companion::await).ifPresent(conclusion::addTestResult);
             if (run.planning().interactive()) {
                 conclusion.storeAsReplay();

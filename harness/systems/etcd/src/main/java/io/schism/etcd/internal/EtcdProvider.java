@@ -13,6 +13,7 @@ import io.schism.api.spi.system.Credentialed;
 import io.schism.api.spi.system.Documented;
 import io.schism.api.spi.system.TrialSettings;
 import io.schism.api.spi.system.UpgradePaths;
+import io.schism.api.spi.system.Upgrades;
 import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
@@ -275,8 +276,9 @@ public final class EtcdProvider
 
     @Override
     public Database createForCompose(SystemOptions options) {
-        UserAccess access = forTrial(options.settings()).access();
-        return EtcdSystem.configuredByUser(EtcdRelease.of(options), EtcdSettings.of(options.settings()), access);
+        UserAccess access = forTrial(Upgrades.withoutTarget(options.settings())).access();
+        return EtcdSystem.configuredByUser(
+                EtcdRelease.of(options), EtcdSettings.of(options.settings()), options.versionsChange(), access);
     }
 
     @Override

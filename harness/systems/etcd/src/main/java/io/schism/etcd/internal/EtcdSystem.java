@@ -6,6 +6,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent;
 import io.schism.api.spi.event.RunExtension;
@@ -36,6 +37,7 @@ import io.schism.api.system.RaftProtocol;
 import io.schism.base.spi.input.Durations;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
+import io.schism.etcd.internal.admin.EtcdDowngrade;
 import io.schism.etcd.internal.admin.EtcdMaintenance;
 import io.schism.etcd.internal.admin.EtcdMembership;
 import io.schism.etcd.internal.admin.EtcdRetuning;
@@ -188,8 +190,9 @@ public final class EtcdSystem
     }
 
     /** Creates a system whose members' flags Schism does not choose, so that its description claims none. */
-    static EtcdSystem configuredByUser(EtcdRelease release, Settings settings, UserAccess user) {
-        return new EtcdSystem(release, settings, false, Optional.of(user), Optional.empty());
+    static EtcdSystem configuredByUser(
+            EtcdRelease release, Settings settings, boolean versionsChange, UserAccess user) {
+        return new EtcdSystem(release, settings, versionsChange, Optional.of(user), Optional.empty());
     }
 
     @Override
@@ -443,13 +446,14 @@ public final class EtcdSystem
     }
 
     @Override
-    public UpgradeControl upgrades(Environment environment) {
-        return EtcdUpgrades.of(
-                clients.operator(environment), roster, release, settings.get(EtcdSettings.UPGRADE_TO), response -> {
-                    if (events != null) {
-                        etcdOperator(environment).downgradeCancelled(response);
-                    }
-                });
+    public UpgradeControl.Steps upgrades(Environment environment, Placement placement) {
+        OperatorClient<PinnedChannel> operator = clients.operator(environment);
+        EtcdDowngrade downgrade = new EtcdDowngrade(operator, this::electionTimeout, clients::confined, response -> {
+            if (events != null) {
+                etcdOperator(environment).downgradeCancelled(response);
+            }
+        });
+        return new EtcdUpgrades(operator, roster, downgrade, release, settings.get(EtcdSettings.UPGRADE_TO));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.schism.api.spi.system.ComposeServers;
 import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.Documented;
 import io.schism.api.spi.system.TimeoutProperties;
+import io.schism.api.spi.system.Upgrades;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
 import io.schism.api.system.Database;
@@ -17,6 +18,7 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.kraft.internal.KraftUpgrades.Kafka;
 import io.schism.kraft.internal.client.SubscriptionWorkload;
 import io.schism.kraft.internal.compose.ImageVersion;
 import io.schism.kraft.internal.compose.ServiceVariables;
@@ -30,7 +32,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The {@code kraft} system: the controllers of Apache Kafka, without brokers. */
 public final class KraftProvider
@@ -43,6 +47,9 @@ public final class KraftProvider
                 ComposeServers,
                 ComposeSettings,
                 TimeoutProperties {
+    private static final Parameter<?> UPGRADE_TO =
+            Parameter.text(Upgrades.TO, "", "the target of an [upgrade](faults.md#upgrades)");
+
     /** Every controller reads from its own copy of the metadata, so Kafka allows a read to be stale. */
     private static final ClientWorkloads WORKLOADS =
             new ClientWorkloads(KraftSystem.CAPABILITIES, Guarantees.of("set", "eventual"));
@@ -54,8 +61,10 @@ public final class KraftProvider
 
     @Override
     public Database create(SystemOptions options) {
-        KafkaRelease release = KafkaRelease.select(options.program(), options.progress());
-        return new KraftSystem(release, KraftSettings.of(options.settings(), release), Optional.empty());
+        return system(
+                options,
+                options.program(),
+                program -> new Kafka(KafkaRelease.select(program, options.progress()), Optional.empty()));
     }
 
     /** The client and the decoder take their classes from the release that the image has. */
@@ -64,11 +73,22 @@ public final class KraftProvider
         if (options.image().isEmpty() || options.containers().isEmpty()) {
             return create(options);
         }
-        ImageVersion image =
-                ImageVersion.of(options.containers().get(), options.image().get());
-        KafkaRelease release = KafkaRelease.ofImage(image.image(), image.release(), options.progress());
-        KraftSettings settings = KraftSettings.of(options.settings(), release);
-        return new KraftSystem(release, settings.only(options.settings().keySet()), Optional.of(image));
+        return system(options, options.image(), name -> {
+            ImageVersion image = ImageVersion.of(options.containers().orElseThrow(), name.orElseThrow());
+            return new Kafka(
+                    KafkaRelease.ofImage(image.image(), image.release(), options.progress()), Optional.of(image));
+        });
+    }
+
+    private static KraftSystem system(
+            SystemOptions options, Optional<String> selector, Function<Optional<String>, Kafka> builds) {
+        Kafka initial = builds.apply(selector);
+        Map<String, String> given = Upgrades.withoutTarget(options.settings());
+        KraftSettings settings = KraftSettings.of(given, initial.release());
+        Optional<Kafka> target = Optional.ofNullable(options.settings().get(Upgrades.TO))
+                .filter(name -> !name.isBlank())
+                .map(name -> builds.apply(Optional.of(name)));
+        return new KraftSystem(initial, target, initial.image().isPresent() ? settings.only(given.keySet()) : settings);
     }
 
     @Override
@@ -97,7 +117,7 @@ public final class KraftProvider
 
     @Override
     public List<Parameter<?>> parameters() {
-        return KraftSettings.ALL;
+        return Stream.concat(Stream.of(UPGRADE_TO), KraftSettings.ALL.stream()).toList();
     }
 
     /** Kafka treats these as passwords, although their names do not say so. */

@@ -8,6 +8,8 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.client.UserCalls;
+import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.system.Upgrades;
 import io.schism.api.spi.tap.WireProtocol;
 import io.schism.api.spi.tap.WireProtocolSource;
 import io.schism.api.system.ClientContext;
@@ -24,11 +26,11 @@ import io.schism.api.system.RaftProtocol;
 import io.schism.base.spi.file.KnownDigests;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
+import io.schism.kraft.internal.KraftUpgrades.Kafka;
 import io.schism.kraft.internal.client.ControllerApi;
 import io.schism.kraft.internal.client.ControllerApi.Quorum;
 import io.schism.kraft.internal.client.ControllerConnection;
 import io.schism.kraft.internal.client.SubscriptionSets;
-import io.schism.kraft.internal.compose.ImageVersion;
 import io.schism.kraft.internal.node.ControllerLauncher;
 import io.schism.kraft.internal.node.KraftSettings;
 import io.schism.kraft.internal.node.QuorumTimeouts;
@@ -36,6 +38,7 @@ import io.schism.kraft.internal.release.KafkaRelease;
 import io.schism.kraft.internal.wire.KraftProtocol;
 import io.schism.kraft.internal.wire.QuorumCodec;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.UpgradeControl;
 import io.schism.workloads.client.Session;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A quorum of unmodified Kafka controllers in one run. Thread-safe. */
 final class KraftSystem
@@ -56,24 +60,30 @@ final class KraftSystem
                 DataLayout,
                 Packaged,
                 RaftProtocol,
+                Upgrades,
                 WireProtocolSource {
     static final String NAME = "kraft";
     static final String SOFTWARE = "Apache Kafka";
     static final Set<Class<?>> CAPABILITIES = Set.of(ClusterClient.class);
 
+    private final Kafka initial;
+    private final Optional<Kafka> target;
     private final KafkaRelease release;
     private final KraftSettings settings;
-    private final Optional<ImageVersion> image;
     private final ControllerLauncher launcher;
+    private final ControllerLauncher targetLauncher;
+    private final Set<Node> upgraded = ConcurrentHashMap.newKeySet();
     private final ControllerApi api;
     private final SubscriptionSets sets;
 
-    /** Takes the image if the controllers are the user's containers; the release then only supplies the clients. */
-    KraftSystem(KafkaRelease release, KraftSettings settings, Optional<ImageVersion> image) {
-        this.image = image;
-        this.release = release;
+    /** Takes the target if a fault of the run upgrades the controllers. */
+    KraftSystem(Kafka initial, Optional<Kafka> target, KraftSettings settings) {
+        this.initial = initial;
+        this.target = target;
+        this.release = initial.release();
         this.settings = settings;
         launcher = new ControllerLauncher(release, settings);
+        targetLauncher = new ControllerLauncher(target.orElse(initial).release(), settings);
         api = release.bind(ControllerApi.class, ControllerApi.BINDING);
         sets = new SubscriptionSets(api);
     }
@@ -87,31 +97,32 @@ final class KraftSystem
     public Map<String, String> description() {
         Map<String, String> description = new LinkedHashMap<>();
         description.put("software", SOFTWARE);
-        if (image.isPresent()) {
-            description.put("version", image.get().version());
-            description.put("image", image.get().image());
-            description.put(KnownBugs.BUILD, image.get().official() ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
-        } else {
-            describeJars(description);
-        }
+        description.put("version", initial.version());
+        initial.image()
+                .ifPresentOrElse(image -> description.put("image", image.image()), () -> describeJars(description));
+        boolean released = initial.isRelease() && target.stream().allMatch(Kafka::isRelease);
+        description.put(KnownBugs.BUILD, released ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
         settings.properties().forEach((name, value) -> description.put(name, Secrets.seal(name, value)));
         return description;
     }
 
     private void describeJars(Map<String, String> description) {
-        description.put("version", release.version());
         try {
             description.put("sha256", KnownDigests.of(release.ownJars()));
         } catch (IOException e) {
             throw new EnvironmentException("cannot read the jars in " + release.directory() + " (" + e + ")", e);
         }
-        description.put(KnownBugs.BUILD, release.isDownloaded() ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
         description.put("java", System.getProperty("java.version"));
     }
 
     @Override
     public LaunchSpec launch(NodeConfig node, List<NodeConfig> cluster) {
-        return launcher.launch(node, cluster);
+        return (upgraded.contains(node.node()) ? targetLauncher : launcher).launch(node, cluster);
+    }
+
+    @Override
+    public UpgradeControl.Steps upgrades(Environment environment, Placement placement) {
+        return new KraftUpgrades(initial, target, upgraded, placement);
     }
 
     @Override
@@ -172,9 +183,10 @@ final class KraftSystem
                 List.of("glob:__cluster_metadata-0/*.log"), List.of("glob:__cluster_metadata-0/*.checkpoint"));
     }
 
+    /** The later release knows the messages of both. */
     @Override
     public WireProtocol wireProtocol() {
-        return new KraftProtocol(() -> release.bind(QuorumCodec.class, QuorumCodec.BINDING));
+        return new KraftProtocol(() -> target.orElse(initial).release().bind(QuorumCodec.class, QuorumCodec.BINDING));
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import shaded.schism.com.google.protobuf.ByteString;
@@ -32,7 +33,7 @@ import shaded.schism.io.grpc.protobuf.ProtoUtils;
  * clusters" in the etcd documentation). jetcd's stubs predate the Downgrade API, so messages are encoded by their field
  * numbers in {@code rpc.proto}.
  */
-final class EtcdDowngrade {
+public final class EtcdDowngrade {
     private static final int ENABLE = 1;
     private static final int CANCEL = 2;
     private static final int STORAGE_VERSION = 11;
@@ -56,10 +57,36 @@ final class EtcdDowngrade {
 
     private final OperatorClient<PinnedChannel> operator;
     private final Consumer<CancelAcknowledgement> cancellations;
+    private final Supplier<Duration> electionTimeout;
+    private final BooleanSupplier confined;
 
-    EtcdDowngrade(OperatorClient<PinnedChannel> operator, Consumer<CancelAcknowledgement> cancellations) {
-        this.cancellations = cancellations;
+    /**
+     * Creates the client of the Downgrade API.
+     *
+     * @param confined whether the user lacks the root role
+     * @param cancellations receives each acknowledged cancellation of a downgrade
+     */
+    public EtcdDowngrade(
+            OperatorClient<PinnedChannel> operator,
+            Supplier<Duration> electionTimeout,
+            BooleanSupplier confined,
+            Consumer<CancelAcknowledgement> cancellations) {
         this.operator = operator;
+        this.electionTimeout = electionTimeout;
+        this.confined = confined;
+        this.cancellations = cancellations;
+    }
+
+    /** Returns why the user cannot ask for a downgrade, or empty if that is possible. */
+    Optional<String> unsupportedReason() {
+        return confined.getAsBoolean()
+                ? Optional.of("a downgrade needs etcd's root role; give such a user in ETCDCTL_USER or ETCDCTL_CERT")
+                : Optional.empty();
+    }
+
+    /** Adds time for an election, and for a proposal that was lost in it. */
+    private Duration allowingForElection(Duration timeout) {
+        return timeout.plus(electionTimeout.get().multipliedBy(4));
     }
 
     /**
@@ -70,7 +97,7 @@ final class EtcdDowngrade {
      */
     void enable(EtcdVersion target) {
         String minor = target.major() + "." + target.minor();
-        operator.callWithQuorum("enable a downgrade to " + minor, REQUEST_TIMEOUT, channel -> {
+        operator.callWithQuorum("enable a downgrade to " + minor, allowingForElection(REQUEST_TIMEOUT), channel -> {
             if (!isInProgress(EtcdMembers.status(channel))) {
                 call(channel, ENABLE, minor);
             }
@@ -81,7 +108,7 @@ final class EtcdDowngrade {
                         && versions.values().stream().allMatch(version -> version.startsWith(minor + ".")),
                 this::storageVersions,
                 POLL_INTERVAL,
-                MIGRATION_TIMEOUT);
+                allowingForElection(MIGRATION_TIMEOUT));
         if (storageVersions.size() < operator.sites().size()
                 || !storageVersions.values().stream().allMatch(version -> version.startsWith(minor + "."))) {
             FaultException failure = new FaultException("not all members are ready for a downgrade to " + minor
@@ -98,7 +125,7 @@ final class EtcdDowngrade {
      * @throws FaultException if the downgrade is still in progress after {@link #REQUEST_TIMEOUT}
      */
     void cancel() {
-        operator.callWithQuorum("cancel the downgrade", REQUEST_TIMEOUT, channel -> {
+        operator.callWithQuorum("cancel the downgrade", allowingForElection(REQUEST_TIMEOUT), channel -> {
             cancelOnce(
                     memberName(channel),
                     () -> call(channel, CANCEL, ""),

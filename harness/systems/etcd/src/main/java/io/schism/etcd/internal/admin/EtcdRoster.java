@@ -35,10 +35,9 @@ public final class EtcdRoster {
         releases.put(node, release);
     }
 
-    /** Sets the release for the next start of all nodes, including nodes added later. */
+    /** Sets the release of the nodes on which none has been installed, such as those that are added later. */
     void defaultRelease(EtcdRelease release) {
         defaultRelease = release;
-        releases.clear();
     }
 
     /**

@@ -11,72 +11,45 @@ import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.UpgradeControl;
+import io.schism.nemesis.control.UpgradeControl.Build;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 /**
- * Restarts nodes with another etcd release. While any member runs the old minor version, the cluster version stays
- * unchanged and upgraded members can be rolled back. After the last member is upgraded, going back requires a
- * downgrade, which etcd supports since 3.6.
+ * What etcd adds to an upgrade. While any member runs the old minor version, the cluster version stays unchanged and
+ * upgraded members can be rolled back. After the last member is upgraded, going back requires a downgrade, which etcd
+ * supports since 3.6.
  */
-public final class EtcdUpgrades implements UpgradeControl {
+public final class EtcdUpgrades implements UpgradeControl.Steps {
     private final OperatorClient<PinnedChannel> operator;
     private final EtcdRoster roster;
     private final EtcdDowngrade downgrade;
-    private final String missingTargetMessage;
-    private EtcdRelease old;
-    private @Nullable EtcdRelease target;
-    private boolean changing;
-    private boolean downgrading;
+    private final EtcdRelease initial;
+    private final String selector;
+    private @Nullable Target target;
+    private volatile boolean downgrading;
 
-    private EtcdUpgrades(
+    /** The release to change to, or else why there is none. */
+    private record Target(Optional<EtcdRelease> release, String missing) {}
+
+    /**
+     * Creates the steps without looking for the target.
+     *
+     * @param selector a version, a path, an image if the initial release is in one, or {@link EtcdSettings#NEWEST}
+     */
+    public EtcdUpgrades(
             OperatorClient<PinnedChannel> operator,
             EtcdRoster roster,
             EtcdDowngrade downgrade,
-            EtcdRelease old,
-            @Nullable EtcdRelease target,
-            String missingTargetMessage) {
+            EtcdRelease initial,
+            String selector) {
         this.operator = operator;
         this.roster = roster;
         this.downgrade = downgrade;
-        this.old = old;
-        this.target = target;
-        this.missingTargetMessage = missingTargetMessage;
-    }
-
-    /**
-     * Creates the upgrade control and resolves the release to upgrade to.
-     *
-     * @param selector a version, a path, an image if the old release is in one, or {@link EtcdSettings#NEWEST}
-     * @param cancellations receives each acknowledged cancellation of a downgrade
-     */
-    public static EtcdUpgrades of(
-            OperatorClient<PinnedChannel> operator,
-            EtcdRoster roster,
-            EtcdRelease old,
-            String selector,
-            Consumer<CancelAcknowledgement> cancellations) {
-        EtcdDowngrade downgrade = new EtcdDowngrade(operator, cancellations);
-        try {
-            return new EtcdUpgrades(
-                    operator,
-                    roster,
-                    downgrade,
-                    old,
-                    target(old, selector).orElse(null),
-                    "there is no release to upgrade etcd " + old.version().text() + " to in "
-                            + EtcdReleases.ofThisMachine().directory() + "; "
-                            + EtcdReleases.installHint(
-                                    old.version().major() + "." + (old.version().minor() + 1))
-                            + ", or give --set upgrade-to=PATH");
-        } catch (EnvironmentException e) {
-            return new EtcdUpgrades(
-                    operator, roster, downgrade, old, null, "--set upgrade-to=" + selector + ": " + e.getMessage());
-        }
+        this.initial = initial;
+        this.selector = selector;
     }
 
     /**
@@ -85,27 +58,55 @@ public final class EtcdUpgrades implements UpgradeControl {
      * @throws EnvironmentException if an explicitly requested release is missing
      */
     public static Optional<EtcdRelease> target(EtcdRelease old, String selector) {
-        if (old.engine().isPresent() && !selector.equals(EtcdSettings.NEWEST)) {
-            return Optional.of(EtcdRelease.ofImage(old.engine().get(), selector));
+        boolean newest = selector.equals(EtcdSettings.NEWEST);
+        if (old.engine().isPresent()) {
+            return old.engine().filter(any -> !newest).map(engine -> EtcdRelease.ofImage(engine, selector));
         }
         EtcdReleases releases = EtcdReleases.ofThisMachine();
-        return (selector.equals(EtcdSettings.NEWEST)
-                        ? releases.upgradeTarget(old.version())
-                        : Optional.of(releases.program(selector)))
+        return (newest ? releases.upgradeTarget(old.version()) : Optional.of(releases.program(selector)))
                 .map(EtcdRelease::of);
     }
 
-    @Override
-    public synchronized Optional<String> unsupportedReason() {
+    private synchronized Target target() {
         if (target == null) {
-            return Optional.of(missingTargetMessage);
+            try {
+                target = new Target(
+                        target(initial, selector),
+                        "there is no release to upgrade etcd "
+                                + initial.version().text() + " to in "
+                                + EtcdReleases.ofThisMachine().directory() + "; "
+                                + EtcdReleases.installHint(initial.version().major() + "."
+                                        + (initial.version().minor() + 1))
+                                + ", or give --set upgrade-to=PATH");
+            } catch (EnvironmentException e) {
+                target = new Target(Optional.empty(), "--set upgrade-to=" + selector + ": " + e.getMessage());
+            }
         }
-        return incompatibility(old.version(), target.version())
+        return target;
+    }
+
+    private EtcdRelease release(Build build) {
+        return build == Build.INITIAL
+                ? initial
+                : target().release().orElseThrow(() -> new FaultException(target().missing()));
+    }
+
+    @Override
+    public Optional<String> unsupportedReason() {
+        if (target().release().isEmpty()) {
+            return Optional.of(target().missing());
+        }
+        EtcdRelease other = release(Build.TARGET);
+        if (other.image().isPresent()) {
+            // Another image of the same version is another build.
+            return other.version().text().equals(initial.version().text())
+                    ? Optional.empty()
+                    : incompatibility(initial.version(), other.version());
+        }
+        return incompatibility(initial.version(), other.version())
                 .or(() -> operator.environment()
                         .provisioning()
-                        .map(provisioning -> target().image().isPresent()
-                                ? Optional.<String>empty()
-                                : provisioning.binaryUnsupportedReason(target().program()))
+                        .map(provisioning -> provisioning.binaryUnsupportedReason(other.program()))
                         .orElse(Optional.of(Provisioning.UNSUPPORTED_REASON)));
     }
 
@@ -134,75 +135,56 @@ public final class EtcdUpgrades implements UpgradeControl {
     }
 
     @Override
-    public synchronized String oldVersion() {
-        return old.version().text();
+    public Optional<String> obstacle(Build build) {
+        return obstacle(release(build.other()).version(), release(build).version())
+                .or(() -> isDowngrade(build) ? downgrade.unsupportedReason() : Optional.empty());
+    }
+
+    /** Patch releases of one minor version are compatible in both directions. */
+    private boolean isDowngrade(Build build) {
+        return release(build).version().minor()
+                < release(build.other()).version().minor();
     }
 
     @Override
-    public synchronized String newVersion() {
-        return target().version().text();
+    public Optional<String> version(Build build) {
+        return (build == Build.INITIAL ? Optional.of(initial) : target().release())
+                .map(release -> release.version().text());
     }
 
     @Override
-    public synchronized boolean isDowngrade() {
-        return target().version().compareTo(old.version()) < 0;
-    }
-
-    @Override
-    public Optional<String> version(Node node) {
+    public Optional<String> reportedVersion(Node node) {
         return operator.query(node, EtcdMembers::status).map(StatusResponse::getVersion);
     }
 
     @Override
-    public synchronized void begin() {
-        if (changing) {
-            throw new FaultException("another upgrade or downgrade is in progress");
+    public void prepare(Build build) {
+        if (isDowngrade(build)) {
+            downgrading = true;
+            downgrade.enable(release(build).version());
         }
-        // Patch releases of one minor version are compatible in both directions.
-        downgrading = target().version().minor() < old.version().minor();
-        if (downgrading) {
-            downgrade.enable(target().version());
-        }
-        changing = true;
     }
 
     @Override
-    public synchronized void install(Node node, String version) {
-        if (operator.environment().processes().state(node) != State.DEAD) {
-            throw new FaultException(node + " is still running; kill it before changing its version");
-        }
-        roster.install(node, version.equals(newVersion()) ? target() : old);
+    public void install(Node node, Build build) {
+        roster.install(node, release(build));
     }
 
     @Override
-    public synchronized void commit() {
-        EtcdRelease installed = target();
-        roster.defaultRelease(installed);
-        target = incompatibility(installed.version(), old.version()).isEmpty() ? old : installed;
-        old = installed;
-    }
-
-    @Override
-    public synchronized void cancel() {
-        if (downgrading) {
-            downgrade.cancel();
-        }
+    public void installOnAddedNodes(Build build) {
+        operator.environment().nodes().forEach(node -> roster.install(node, roster.release(node)));
+        roster.defaultRelease(release(build));
     }
 
     /**
-     * Ends the version change and cancels any downgrade. The leader would end the downgrade itself only after seeing
-     * all members on the target version, and the next upgrade may start before that.
+     * Cancels any downgrade. The leader would end it itself only after seeing all members on the target version, and
+     * the next upgrade may start before that.
      */
     @Override
-    public synchronized void end() {
-        cancel();
-        changing = false;
-    }
-
-    private EtcdRelease target() {
-        if (target == null) {
-            throw new FaultException(missingTargetMessage);
+    public void conclude() {
+        if (downgrading) {
+            downgrade.cancel();
+            downgrading = false;
         }
-        return target;
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.etcd.spi.settings;
 
 import io.schism.api.spi.system.Settings;
+import io.schism.api.spi.system.Upgrades;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import java.time.Duration;
@@ -76,10 +77,10 @@ public final class EtcdSettings {
             "With `auth=on` in real time: JWTs that outlast the run, or etcd's default `simple` tokens with a TTL of 3 s, which expire under"
                     + " open watches and keep-alive streams. Most local targeted runs and sweeps use `simple`.");
     public static final Parameter<String> UPGRADE_TO = Parameter.text(
-            "upgrade-to",
+            Upgrades.TO,
             NEWEST,
-            "Target of the `upgrade` fault: a version, a path, an image (with `--image`), or `newest` for the newest installed release of the next minor"
-                    + " version. Since 3.6, the previous minor version is also allowed (a downgrade).");
+            "Target of an [upgrade](faults.md#upgrades); `newest` is the newest installed release of the next minor"
+                    + " version. Since 3.6, it can be the previous one.");
     public static final Parameter<Client> CLIENT = Parameter.choice(
             "client",
             Client.PINNED,

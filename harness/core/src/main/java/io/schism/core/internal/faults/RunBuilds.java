@@ -1,0 +1,80 @@
+package io.schism.core.internal.faults;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.system.Upgrades;
+import io.schism.api.system.Database;
+import io.schism.api.system.Packaged;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.nemesis.control.ContainerControl;
+import io.schism.nemesis.control.UpgradeControl;
+import java.util.Optional;
+
+/** The build of a run and the one that {@link Upgrades#TO} names: two images, or two binaries of the system. */
+final class RunBuilds implements UpgradeControl {
+    private final Environment environment;
+    private final Database system;
+    private final Optional<String> initialImage;
+    private final Optional<String> target;
+    private final Steps steps;
+
+    RunBuilds(RunConfiguration configuration, Environment environment, Database system) {
+        this.environment = environment;
+        this.system = system;
+        this.initialImage = configuration
+                .image()
+                .or(() -> Packaged.of(system).flatMap(Packaged::image))
+                .filter(any -> configuration.placement() == Placement.CONTAINERS);
+        this.target = Optional.ofNullable(configuration.settings().get(Upgrades.TO))
+                .map(Secrets::reveal)
+                .filter(build -> !build.isBlank());
+        this.steps = system instanceof Upgrades own ? own.upgrades(environment, configuration.placement()) : Steps.NONE;
+    }
+
+    @Override
+    public Optional<String> unsupportedReason() {
+        if (initialImage.isPresent()) {
+            return imageUnsupportedReason().or(steps::unsupportedReason);
+        }
+        return system instanceof Upgrades
+                ? steps.unsupportedReason()
+                : Optional.of(system.name() + " can change only from one image to another; use --compose or --image,"
+                        + " with --set " + Upgrades.TO + "=IMAGE");
+    }
+
+    private Optional<String> imageUnsupportedReason() {
+        if (target.isEmpty()) {
+            return Optional.of("no other image is named; add --set " + Upgrades.TO + "=IMAGE");
+        }
+        if (target.equals(initialImage)) {
+            return Optional.of("--set " + Upgrades.TO + " names " + target.get()
+                    + ", which is already under test; choose another image");
+        }
+        Optional<ContainerControl> containers = environment.containers();
+        return containers.isEmpty()
+                ? Optional.of("Schism cannot replace these containers; use --compose")
+                : containers.get().unsupportedReason().or(() -> containers.get().imageUnsupportedReason(target.get()));
+    }
+
+    /** Two images of one version, such as a release and a patched build, go by their names. */
+    @Override
+    public String name(Build build) {
+        Optional<String> version = steps.version(build);
+        Optional<String> given = build == Build.INITIAL ? initialImage : target;
+        return version.filter(any -> !version.equals(steps.version(build.other())))
+                .or(() -> given)
+                .or(() -> version)
+                .orElse("an unknown version");
+    }
+
+    @Override
+    public Optional<String> targetImage() {
+        return target.filter(any -> initialImage.isPresent());
+    }
+
+    @Override
+    public Steps steps() {
+        return steps;
+    }
+}

@@ -1,0 +1,27 @@
+package io.schism.core.internal.supervisor;
+
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.family.SharedBuilds;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Holds an upgrade to the limits of the {@link RecoveryCheck}: a node must serve on a new build as after any fault. */
+public record UpgradeReferee(Supervisor supervisor, RecoveryCheck check, Duration readyTimeout, BooleanSupplier ended)
+        implements SharedBuilds.Referee {
+    @Override
+    public Duration limit() {
+        return Collections.max(List.of(readyTimeout, check.stallLimit()));
+    }
+
+    @Override
+    public boolean cancelled() {
+        return ended.getAsBoolean();
+    }
+
+    @Override
+    public boolean stalled(List<Node> nodes, Duration waited) {
+        return nodes.stream().anyMatch(supervisor::hasCrashed) || check.stalledInUpgrade(nodes, waited);
+    }
+}

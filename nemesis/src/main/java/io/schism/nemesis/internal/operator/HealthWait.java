@@ -1,0 +1,122 @@
+package io.schism.nemesis.internal.operator;
+
+import io.schism.base.spi.thread.Deadline;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.control.ClusterView;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProcessControl.State;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.family.SharedBuilds.Referee;
+import io.schism.nemesis.spi.family.Procedure.Surroundings;
+import io.schism.nemesis.spi.family.Recovery;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits until every node serves and the cluster has a leader. Only the time since the last other fault has ended counts
+ * toward the {@link Referee#limit}. Each instance waits once.
+ */
+final class HealthWait {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final Controls controls;
+    private final Surroundings run;
+    private final Referee referee;
+    private final long start;
+    private final Map<Node, Long> lastServing = new HashMap<>();
+    private final Map<Node, Long> lastAlive = new HashMap<>();
+    private @Nullable Deadline afterLastFault;
+
+    /** How a wait has ended. */
+    sealed interface Result {}
+
+    record Healthy() implements Result {}
+
+    /** The cluster was undisturbed, and these nodes did not serve; none if they did, but never together. */
+    record Stalled(List<Node> nodes, Duration waited) implements Result {}
+
+    /** The wait was given up for a reason that shows nothing about the cluster. */
+    record Interrupted(String reason) implements Result {}
+
+    HealthWait(Controls controls, Surroundings run) {
+        this.controls = controls;
+        this.run = run;
+        this.referee = controls.builds().referee();
+        this.start = run.now();
+    }
+
+    /** Returns how long one wait can last once the run is ending: for the other faults to heal, and for the nodes. */
+    static Duration longest(Controls controls) {
+        return controls.builds().referee().limit().multipliedBy(3);
+    }
+
+    /** Blocks until there is a result, and reports each time that a node is seen to serve. */
+    Result await(Consumer<Node> serving) {
+        ClusterView cluster = controls.cluster();
+        while (true) {
+            if (referee.cancelled() || cluster.lost().isPresent()) {
+                return new Interrupted(cluster.lost().orElse("the run ended early"));
+            }
+            List<Node> unready = controls.nodes().stream()
+                    .filter(node -> !probe(node, serving))
+                    .toList();
+            if (unready.isEmpty()
+                    && (cluster.rolesUnsupportedReason().isPresent()
+                            || cluster.leader().isPresent())) {
+                return new Healthy();
+            }
+            Duration waited = Collections.min(List.of(since(start), run.undisturbedFor()));
+            // A node that stays dead has been given up by the supervisor.
+            Duration restart = Collections.min(List.of(Recovery.restartTimeout(cluster.timeScale()), referee.limit()));
+            List<Node> dead = waited.compareTo(restart) < 0 ? List.of() : notSeen(lastAlive, restart);
+            if (!dead.isEmpty()) {
+                return new Stalled(dead, restart);
+            }
+            if (waited.compareTo(referee.limit()) >= 0) {
+                return new Stalled(notSeen(lastServing, referee.limit()), referee.limit());
+            }
+            if (afterLastFault == null && run.ending()) {
+                afterLastFault = Deadline.after(longest(controls));
+            }
+            if ((afterLastFault != null && afterLastFault.passed()) || !Polling.sleep(POLL_INTERVAL)) {
+                return new Interrupted("another fault was not healed");
+            }
+        }
+    }
+
+    private boolean probe(Node node, Consumer<Node> serving) {
+        State state = controls.processes().state(node);
+        if (state != State.DEAD) {
+            lastAlive.put(node, run.now());
+        }
+        boolean serves = state == State.RUNNING && isHealthy(node);
+        if (serves) {
+            lastServing.put(node, run.now());
+            serving.accept(node);
+        }
+        return serves;
+    }
+
+    private boolean isHealthy(Node node) {
+        try {
+            return controls.cluster().healthy(node).orElse(true);
+        } catch (RuntimeException e) {
+            return false; // a client may fail in any way against a node that is starting
+        }
+    }
+
+    private List<Node> notSeen(Map<Node, Long> lastSeen, Duration time) {
+        return controls.nodes().stream()
+                .filter(node -> since(lastSeen.getOrDefault(node, start)).compareTo(time) >= 0)
+                .toList();
+    }
+
+    private Duration since(long time) {
+        return Duration.ofNanos(run.now() - time);
+    }
+}
