@@ -86,16 +86,14 @@ public final class SharedProcesses {
      * @param image see {@link ContainerControl#replace}
      */
     public Hold replace(Node node, ContainerControl containers, Optional<String> image) {
-        return settled(node, () -> {
-            Hold hold = hold(node, RequiredState.DEAD, containers::stop);
-            try {
-                containers.replace(node, image);
-                return hold;
-            } catch (RuntimeException e) {
-                FaultException.rollBack(e, () -> Uninterrupted.run(hold::close));
-                throw e;
-            }
-        });
+        Hold hold = hold(node, RequiredState.DEAD, containers::stop);
+        try {
+            of(node).locked(nodeState -> containers.replace(node, image));
+            return hold;
+        } catch (RuntimeException e) {
+            FaultException.rollBack(e, () -> Uninterrupted.run(hold::close));
+            throw e;
+        }
     }
 
     /** Pauses the node with SIGSTOP and keeps it paused. */
