@@ -18,6 +18,7 @@ public final class ProcessFaults {
                 PauseProcess.family(),
                 FreezeProcess.family(),
                 RestartProcess.family(),
+                ReplaceContainer.family(),
                 ThrottleCpu.family(),
                 ExhaustMemory.family(),
                 WipeNode.family());

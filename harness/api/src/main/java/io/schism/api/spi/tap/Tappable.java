@@ -94,6 +94,9 @@ public interface Tappable {
         /** Opens a port on the loopback interface through which clients reach a node, and returns it. */
         InetSocketAddress openClientPort(Node node, InetSocketAddress target);
 
+        /** Sends the later connections to a node's {@linkplain #openClientPort client port} to another address. */
+        void moveClientPort(Node node, InetSocketAddress target);
+
         /** A node that connects to another, and the DSCP value of the packets with which the relay does so for it. */
         record Sender(Node node, int dscp) {}
 

@@ -62,6 +62,10 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     private final UserContainers containers;
     private final ReappliedNetwork links;
     private final ContainerNames names;
+    private final ComposeReplacement replacer;
+
+    /** The holders that others have succeeded, and whose exit is therefore expected. */
+    private final Set<String> abandoned = ConcurrentHashMap.newKeySet();
 
     /** The containers that have a holder. */
     private final Set<Node> held = ConcurrentHashMap.newKeySet();
@@ -93,6 +97,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         this.helperImage = setup.sidecarImage();
         this.request = request;
         this.containers = containers;
+        this.replacer = new ComposeReplacement(client, helpers, containers, new Replaced());
         this.links =
                 new ReappliedNetwork(network, node -> !sidecar(node).addresses().isEmpty(), down::contains);
         this.names = new ContainerNames(
@@ -236,7 +241,10 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
             nodes().forEach(node -> changed(node, NodeChange.STARTING));
             Map<Node, String> ids = containers.start(new Prepared());
             long launched = System.nanoTime();
-            ids.forEach(this::adopt);
+            ids.forEach((node, id) -> {
+                adopt(node, id);
+                var _ = DockerCleanup.borrow(client, run, id);
+            });
             nodes().forEach(this::awaitListening);
             countNetworks(ids.values());
             clients = clients.withAddresses(addresses(clients.sidecarId()));
@@ -290,11 +298,9 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         @Override
         public void hold(Map<Node, String> holders) {
             countNetworks(holders.values());
-            forEachInParallel(holders.keySet(), node -> {
-                String holder = Objects.requireNonNull(holders.get(node));
-                sidecars.put(node, helpers.adopt(node, holder, addresses(holder), () -> onSidecarExit(node)));
-                Egress.block(sidecar(node));
-            });
+            forEachInParallel(
+                    holders.keySet(),
+                    node -> sidecars.put(node, adoptHolder(node, Objects.requireNonNull(holders.get(node)))));
             held.addAll(holders.keySet());
             proxy.ifPresent(peers -> nodes().forEach(
                             node -> addToProxy(node, containers.clientPort(node).orElseThrow())));
@@ -304,6 +310,68 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         @Override
         public Optional<UserContainers.DiskVolume> disk(Node node) {
             return Optional.ofNullable(volumes.get(node));
+        }
+    }
+
+    private Sidecar adoptHolder(Node node, String holder) {
+        Sidecar sidecar = helpers.adopt(node, holder, addresses(holder), () -> {
+            if (!abandoned.contains(holder)) {
+                onSidecarExit(node);
+            }
+        });
+        Egress.block(sidecar);
+        return sidecar;
+    }
+
+    @Override
+    ContainerReplacement.Owner replacer() {
+        return replacer;
+    }
+
+    private final class Replaced implements ComposeReplacement.Host {
+        @Override
+        public Sidecar sidecar(Node node) {
+            return AttachedEnvironment.this.sidecar(node);
+        }
+
+        @Override
+        public void removeContainer(Node node) {
+            String container = sidecar(node).container();
+            stopped(node); // it may have crashed
+            AttachedEnvironment.this.removeContainer(node);
+            watchdog.release(container);
+            suspendedPolicies.remove(container);
+        }
+
+        @Override
+        public void adoptContainer(Node node, String container) {
+            adopt(node, container);
+        }
+
+        @Override
+        public void moveTo(Node node, String holder) {
+            Sidecar previous = sidecar(node);
+            Sidecar next = adoptHolder(node, holder);
+            var _ = links.reapplyAfter(() -> {
+                network.forget(node);
+                sidecars.put(node, next);
+            });
+            proxy.ifPresent(peers -> peers.move(
+                    next, clientTarget(node, containers.clientPort(node).orElseThrow())));
+            names.reapply(node);
+            prepareSidecar(node);
+            abandoned.add(previous.sidecarId());
+            previous.shell().close();
+        }
+
+        @Override
+        public void note(String line) {
+            notes.accept(line);
+        }
+
+        @Override
+        public void lose(String reason) {
+            AttachedEnvironment.this.lose(reason);
         }
     }
 
@@ -321,7 +389,6 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         }
         sidecars.put(node, sidecar(node).withContainer(id));
         watchdog.guard(id, nodes().contains(node), config);
-        var _ = DockerCleanup.borrow(client, run, id);
         RestartPolicy policy = config.getRestartPolicy();
         if (policy != null && !Set.of("", "no").contains(policy.getName())) {
             policies.put(node, policy);
@@ -495,7 +562,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
             }
         });
         changed(node, NodeChange.STARTING);
-        client.startContainerCmd(sidecar(node).container()).exec();
+        replacer.start(node);
         watch(node);
         containers.restarted(node);
         if (attach(node)) {

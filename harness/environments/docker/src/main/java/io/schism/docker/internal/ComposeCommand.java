@@ -42,7 +42,10 @@ final class ComposeCommand {
         BUILD("build"),
         PULL("pull --quiet"),
         CREATE("create --no-build --no-recreate"),
-        UP("up --detach --no-build --no-recreate");
+        UP("up --detach --no-build --no-recreate"),
+        CREATE_ALONE("up --no-start --no-deps --no-build --no-recreate"),
+        UP_ALONE("up --detach --no-deps --no-build --no-recreate"),
+        STOP("stop");
 
         private final String words;
 
@@ -194,6 +197,13 @@ final class ComposeCommand {
                         Integer.valueOf(container.getLabels().getOrDefault(LABEL + "container-number", "1"))))
                 .map(Container::getId)
                 .toList();
+    }
+
+    /** Returns the ID of the container of a service that has one replica. */
+    String container(String service) {
+        return containers(service).stream()
+                .findFirst()
+                .orElseThrow(() -> new EnvironmentException("Compose created no container for service " + service));
     }
 
     private static List<Container> list(Map<String, String> labels) {

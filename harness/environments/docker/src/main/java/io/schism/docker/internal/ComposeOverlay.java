@@ -144,10 +144,15 @@ final class ComposeOverlay {
         return added;
     }
 
+    /** Returns the name of the service that {@link #addHolder} adds for another. */
+    static String holderOf(String service) {
+        return service + "-schism-holder";
+    }
+
     /** Moves the addresses and names of a service to a new service that holds them, and returns that one's name. */
     String addHolder(String name, String container, String image) {
         ObjectNode service = services.withObjectProperty(name);
-        String holderName = name + "-schism-holder";
+        String holderName = holderOf(name);
         ObjectNode holder =
                 services.putObject(holderName).put("container_name", container).put("image", image);
         holder.putArray("entrypoint").add("sleep").add("infinity");

@@ -4,7 +4,6 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Network;
 import io.schism.api.environment.Environment;
-import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.system.ComposeServers;
@@ -43,6 +42,7 @@ final class ComposeProject implements UserContainers {
     private final Consumer<String> progress;
     private final Map<Node, Instance> instances = new LinkedHashMap<>();
     private final Map<Node, StartScript> scripts = new ConcurrentHashMap<>();
+    private volatile Optional<ComposeServices> started = Optional.empty();
 
     private ComposeProject(
             NodeSelection.Result selection, List<ServerOption> options, List<Node> nodes, Consumer<String> progress) {
@@ -184,6 +184,16 @@ final class ComposeProject implements UserContainers {
     }
 
     @Override
+    public Optional<String> replaceUnsupportedReason() {
+        return holdersUnsupportedReason();
+    }
+
+    @Override
+    public Optional<ComposeServices> composeServices() {
+        return started;
+    }
+
+    @Override
     public boolean hasGateways() {
         return holdersUnsupportedReason().isEmpty()
                 && model.services().stream().filter(model::hasOwnNetworks).allMatch(this::isTarget);
@@ -277,11 +287,12 @@ final class ComposeProject implements UserContainers {
         });
         if (!holders.isEmpty()) {
             up(prepared, holders.values());
-            holders.replaceAll((node, holder) -> container(holder));
+            holders.replaceAll((node, holder) -> compose.container(holder));
             preparation.hold(holders);
+            started = Optional.of(new ComposeServices(compose, prepared, services, selection.jobs()));
         }
         up(prepared, List.of());
-        services.replaceAll((node, service) -> container(service));
+        services.replaceAll((node, service) -> compose.container(service));
         for (Node node : nodes()) {
             // The nodes are awaited in turn, but their scripts can be timed together.
             var _ = serves(node, Objects.requireNonNull(services.get(node)), () -> false);
@@ -300,11 +311,5 @@ final class ComposeProject implements UserContainers {
                 .ifPresent(error -> {
                     throw compose.cannotStart(error);
                 });
-    }
-
-    private String container(String service) {
-        return compose.containers(service).stream()
-                .findFirst()
-                .orElseThrow(() -> new EnvironmentException("Compose created no container for service " + service));
     }
 }

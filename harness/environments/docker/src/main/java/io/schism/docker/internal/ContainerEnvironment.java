@@ -6,10 +6,12 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.InternalFailure;
 import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.storage.DeclaredStorage;
+import io.schism.api.spi.storage.Medium;
 import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.docker.internal.image.LocalImages;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.PortForwarder;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.linux.spi.clock.VdsoClocks;
@@ -17,6 +19,7 @@ import io.schism.linux.spi.limits.CpuLimits;
 import io.schism.linux.spi.network.ContainerNetwork;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.ClockControl;
+import io.schism.nemesis.control.ContainerControl;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.CpuControl;
 import io.schism.nemesis.control.DiskControl;
@@ -98,6 +101,7 @@ abstract class ContainerEnvironment
     private final ContainerLimits limits;
     private final CpuLimits cpu;
     private final ContainerCaches nameCaches;
+    private final ContainerReplacement replacement;
     private volatile Set<Control<?>> requiredControls = Set.of();
     private volatile Optional<KeyReader> keyReader = Optional.empty();
 
@@ -159,11 +163,15 @@ abstract class ContainerEnvironment
                 () -> noCgroups.or(() -> tracers.unsupportedReason(Node.CLIENTS)),
                 setup.monotonicUnsupportedReason());
         this.nameCaches = new ContainerCaches(processes, tracers);
+        this.replacement = new ContainerReplacement(engine, processes, nodes, this::sidecar, this::replacer);
         this.freezeControl = processes.freezer(noCgroups);
         this.limits = new ContainerLimits(engine, this::sidecar, noCgroups);
         this.cpu = new CpuLimits(limits.quotas());
         this.network = new ContainerNetwork(nodes, this::sidecar, !setup.foreign(), LocalImages.shaper(), executor);
     }
+
+    /** Returns the steps of a replacement that depend on who has defined the containers. */
+    abstract ContainerReplacement.Owner replacer();
 
     /** Starts the sidecar that owns the network namespace of a node whose container Schism creates. */
     final void startSidecar(Node node) {
@@ -271,9 +279,13 @@ abstract class ContainerEnvironment
 
     /** Adds a node whose sidecar owns its addresses to the proxy, which the run must have. */
     void addToProxy(Node node, int clientPort) {
-        InetSocketAddress target = tunnel.map(ports -> ports.address(node, clientPort))
-                .orElseGet(() -> new InetSocketAddress(sidecar(node).address(), clientPort));
-        proxy.orElseThrow().add(sidecar(node), target);
+        proxy.orElseThrow().add(sidecar(node), clientTarget(node, clientPort));
+    }
+
+    /** Returns where this machine reaches a port of a node. */
+    InetSocketAddress clientTarget(Node node, int port) {
+        return tunnel.map(ports -> ports.address(node, port))
+                .orElseGet(() -> new InetSocketAddress(sidecar(node).address(), port));
     }
 
     /** Redirects the peer traffic of all nodes, after some were added to the proxy. */
@@ -395,6 +407,11 @@ abstract class ContainerEnvironment
     }
 
     @Override
+    public Optional<ContainerControl> containers() {
+        return Optional.of(replacement);
+    }
+
+    @Override
     public Optional<CpuControl> cpu() {
         return Optional.of(cpu);
     }
@@ -420,9 +437,14 @@ abstract class ContainerEnvironment
     }
 
     private void onHelperExit(String helper) {
-        lost.complete(
+        lose(
                 helper
                         + " exited during the run: the container engine was restarted or stopped, or the container was removed");
+    }
+
+    /** Ends the run with a {@link #lossReason}. */
+    void lose(String reason) {
+        lost.complete(reason);
     }
 
     /** Reapplies the active limits and clock skew to a new process. */
@@ -448,6 +470,7 @@ abstract class ContainerEnvironment
     @Override
     public void close() {
         lost.cancel(false);
+        replacement.close();
         keyReader.ifPresent(KeyReader::close);
         finishAll();
         instrumentation.agent().ifPresent(AgentContainer::catchUp);
@@ -500,6 +523,17 @@ abstract class ContainerEnvironment
     /** Saves the rest of the log of a stopped container that is about to be replaced. */
     void saveLog(Node node) {
         log(node).catchUp(sidecar(node).container(), false);
+    }
+
+    /** Removes the stopped container of a node, if it has one, with all that only the container has stored. */
+    void removeContainer(Node node) {
+        String container = sidecar(node).container();
+        if (!container.isEmpty()) {
+            saveLog(node);
+            sidecars.put(node, sidecar(node).withContainer(""));
+            new OwnedResources(client).removeOwnContainer(container);
+            storage.after(node, Medium.Event.REPLACED);
+        }
     }
 
     Sidecar sidecar(Node node) {

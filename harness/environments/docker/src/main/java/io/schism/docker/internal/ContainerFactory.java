@@ -74,6 +74,18 @@ final class ContainerFactory {
      * @param beforeStart called between creating and starting the container
      */
     Sidecar launchNode(Sidecar sidecar, String image, LaunchSpec launch, Runnable beforeStart) {
+        String id = createNode(sidecar, image, launch);
+        try {
+            beforeStart.run();
+            client.startContainerCmd(id).exec();
+            return sidecar.withContainer(id);
+        } catch (RuntimeException e) {
+            throw cannotStart(image, e);
+        }
+    }
+
+    /** Creates the node's container in place of any previous one, and returns its ID. */
+    String createNode(Sidecar sidecar, String image, LaunchSpec launch) {
         String name = "schism-" + options.run() + "-" + sidecar.node().name();
         // Look for the previous container by name, because no ID is recorded for a container that failed to start.
         new OwnedResources(client).removeOwnContainer(name);
@@ -99,16 +111,18 @@ final class ContainerFactory {
                             .withTarInputStream(archiveOf(file))
                             .withRemotePath("/")
                             .exec());
-            beforeStart.run();
-            client.startContainerCmd(id).exec();
-            return sidecar.withContainer(id);
+            return id;
         } catch (RuntimeException e) {
-            // docker-java wraps a broken connection in a plain RuntimeException.
-            throw new EnvironmentException(
-                    "cannot start a container from image " + image + ": "
-                            + String.valueOf(CauseChain.root(e).getMessage()).strip(),
-                    e);
+            throw cannotStart(image, e);
         }
+    }
+
+    /** Takes any exception, because docker-java wraps a broken connection in a plain one. */
+    private static EnvironmentException cannotStart(String image, RuntimeException e) {
+        return new EnvironmentException(
+                "cannot start a container from image " + image + ": "
+                        + String.valueOf(CauseChain.root(e).getMessage()).strip(),
+                e);
     }
 
     /**

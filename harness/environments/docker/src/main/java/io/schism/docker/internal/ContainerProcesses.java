@@ -186,11 +186,28 @@ final class ContainerProcesses implements ProcessControl {
     @Override
     public void terminate(Node node) {
         withNodeLock(node, () -> {
-            if (state(node) == State.PAUSED) {
-                freezer.thaw(container(node)); // a frozen or stopped process cannot handle SIGTERM
-                resume(node);
-            }
+            wake(node);
             signalAndAwaitExit(node, "TERM");
+        });
+    }
+
+    /** A frozen or stopped process cannot handle a signal. */
+    private void wake(Node node) {
+        if (state(node) == State.PAUSED) {
+            freezer.thaw(container(node));
+            resume(node);
+        }
+    }
+
+    /** Ends a running node with an action that waits for its exit, which is then no crash. */
+    void shutDown(Node node, Runnable action) {
+        withNodeLock(node, () -> {
+            wake(node);
+            exits.release(node);
+            if (Boolean.TRUE.equals(inspect(node).getRunning())) {
+                action.run();
+                owner.stopped(node);
+            }
         });
     }
 
@@ -324,15 +341,18 @@ final class ContainerProcesses implements ProcessControl {
     }
 
     private ContainerState inspect(Node node) {
-        if (container(node).isEmpty()) {
-            return new InspectContainerResponse().new ContainerState(); // added, but never started
+        String container = container(node);
+        if (container.isEmpty()) {
+            return new InspectContainerResponse().new ContainerState(); // never started, or being replaced
         }
         try {
-            ContainerState state =
-                    client.inspectContainerCmd(container(node)).exec().getState();
+            ContainerState state = client.inspectContainerCmd(container).exec().getState();
             pid(state).ifPresentOrElse(pid -> lastPids.put(node, pid), () -> lastPids.remove(node));
             return state;
         } catch (DockerException e) {
+            if (!container.equals(container(node))) {
+                return inspect(node); // replaced meanwhile
+            }
             throw failed("inspect", node, e);
         }
     }

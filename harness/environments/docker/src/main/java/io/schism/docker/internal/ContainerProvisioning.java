@@ -38,6 +38,10 @@ final class ContainerProvisioning implements Provisioning {
     private final Map<Node, Sidecar> sidecars;
     private final Consumer<Node> beforeRemoval;
     private final Map<Node, ContainerSpec> specs = new ConcurrentHashMap<>();
+
+    /** The images that replacements have named. */
+    private final Map<Node, String> images = new ConcurrentHashMap<>();
+
     private final Deque<Node> removed = new ArrayDeque<>();
     private final ReentrantLock startLock = new ReentrantLock();
     /** The earliest time at which the next container may start. Guarded by {@link #startLock}. */
@@ -79,17 +83,8 @@ final class ContainerProvisioning implements Provisioning {
      * Creates and starts a new container if the node has none or its specification has changed. Returns whether it did.
      */
     boolean recreateIfNeeded(Node node) {
-        Launcher current = launcher;
-        if (current == null) {
-            throw new FaultException("cannot start " + node + ": the environment is not running");
-        }
-        LaunchSpec localLaunch = current.launch(environment.nodeConfig(node), configsIncluding(node));
-        Optional<String> installed = current instanceof Packaged packaged ? packaged.image(node) : Optional.empty();
-        String image = installed
-                .or(() -> options.images()
-                        .map(images -> images.apply(localLaunch.command().get(0))))
-                .orElse(options.image());
-        ContainerSpec spec = new ContainerSpec(image, options.inImage().apply(localLaunch));
+        Launcher current = launcherFor(node);
+        ContainerSpec spec = spec(node, current);
         if (spec.equals(specs.get(node))) {
             return false;
         }
@@ -103,6 +98,36 @@ final class ContainerProvisioning implements Provisioning {
                         launchNode(sidecar, spec, NodeRequirements.of(current).startInterval()));
         specs.put(node, spec);
         return true;
+    }
+
+    /** See {@link io.schism.nemesis.control.ContainerControl#replace}. */
+    void replace(Node node, Optional<String> image) {
+        image.ifPresent(name -> images.put(node, name));
+        ContainerSpec spec = spec(node, launcherFor(node));
+        specs.remove(node);
+        environment.removeContainer(node);
+        Sidecar sidecar = environment.sidecar(node);
+        sidecars.put(node, sidecar.withContainer(factory.createNode(sidecar, spec.image(), spec.launch())));
+        specs.put(node, spec);
+    }
+
+    private Launcher launcherFor(Node node) {
+        Launcher current = launcher;
+        if (current == null) {
+            throw new FaultException("cannot start " + node + ": the environment is not running");
+        }
+        return current;
+    }
+
+    private ContainerSpec spec(Node node, Launcher current) {
+        LaunchSpec localLaunch = current.launch(environment.nodeConfig(node), configsIncluding(node));
+        Optional<String> installed = current instanceof Packaged packaged ? packaged.image(node) : Optional.empty();
+        String image = Optional.ofNullable(images.get(node))
+                .or(() -> installed)
+                .or(() -> options.images()
+                        .map(built -> built.apply(localLaunch.command().get(0))))
+                .orElse(options.image());
+        return new ContainerSpec(image, options.inImage().apply(localLaunch));
     }
 
     /**

@@ -122,6 +122,12 @@ public final class DockerEnvironment extends ContainerEnvironment {
         onRestart(node);
     }
 
+    /** The nodes know each other by address, so a new container keeps the sidecar. */
+    @Override
+    ContainerReplacement.Owner replacer() {
+        return containers::replace;
+    }
+
     @Override
     public void stopped(Node node) {
         proxy.ifPresent(peers -> peers.relay().reachable(node, false));

@@ -6,8 +6,9 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.process.SearchPath;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Heals freezes, kills and limits, and restores restart policies, if the harness is killed. Only the engine can do
@@ -26,7 +27,7 @@ final class HealingWatchdog implements AutoCloseable {
             if $node || [ "$(docker inspect --format '{{.State.ExitCode}}' "$id")" = 137 ]; then docker start "$id"; fi
             """;
 
-    private final List<Process> shells = new CopyOnWriteArrayList<>();
+    private final Map<String, Process> shells = new ConcurrentHashMap<>();
     private final DockerEngine engine;
 
     HealingWatchdog(DockerEngine engine) {
@@ -48,14 +49,21 @@ final class HealingWatchdog implements AutoCloseable {
                 restartPolicy(original),
                 ContainerLimits.restoringOptions(original));
         try {
-            shells.add(engine.selectFor(shell)
-                    .redirectErrorStream(true)
-                    .redirectOutput(Redirect.DISCARD)
-                    .start());
+            shells.put(
+                    container,
+                    engine.selectFor(shell)
+                            .redirectErrorStream(true)
+                            .redirectOutput(Redirect.DISCARD)
+                            .start());
         } catch (IOException e) {
             throw new EnvironmentException(
                     "cannot start the shell that heals faults if Schism is killed: " + e.getMessage(), e);
         }
+    }
+
+    /** Stops guarding a container that has been removed. */
+    void release(String container) {
+        Optional.ofNullable(shells.remove(container)).ifPresent(Process::destroyForcibly);
     }
 
     private static String restartPolicy(HostConfig config) {
@@ -65,7 +73,7 @@ final class HealingWatchdog implements AutoCloseable {
 
     /** Ends the shells' input, as the death of the harness does. */
     void trigger() throws IOException {
-        for (Process shell : shells) {
+        for (Process shell : shells.values()) {
             shell.getOutputStream().close();
         }
     }
@@ -73,6 +81,6 @@ final class HealingWatchdog implements AutoCloseable {
     /** Ends the shells without healing anything. */
     @Override
     public void close() {
-        shells.forEach(Process::destroyForcibly);
+        shells.values().forEach(Process::destroyForcibly);
     }
 }

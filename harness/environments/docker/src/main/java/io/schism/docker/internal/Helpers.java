@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -71,6 +72,24 @@ final class Helpers {
     String holder(Node node, String userNetwork, List<String> aliases) {
         return start(create(node + DockerCleanup.SIDECAR_SUFFIX, networkAdmin(userNetwork))
                 .withAliases(aliases));
+    }
+
+    /** Starts a container that occupies an address on a network, and responds to nothing. Returns its ID. */
+    String placeholder(String userNetwork) {
+        return start(create("retired-" + attachments.incrementAndGet(), networkAdmin(userNetwork))
+                .withEntrypoint("bash", "-c", "ip -4 address flush scope global; exec sleep infinity"));
+    }
+
+    /** Disconnects a container from the networks on which it has a static address, so that another can take that. */
+    void leaveStaticNetworks(String container) {
+        client.inspectContainerCmd(container).exec().getNetworkSettings().getNetworks().values().stream()
+                .filter(endpoint -> endpoint.getIpamConfig() != null
+                        && !Objects.toString(endpoint.getIpamConfig().getIpv4Address(), "")
+                                .isEmpty())
+                .forEach(endpoint -> client.disconnectFromNetworkCmd()
+                        .withNetworkId(String.valueOf(endpoint.getNetworkID()))
+                        .withContainerId(container)
+                        .exec());
     }
 
     /** Uses a running holder as the sidecar of the node that will join its namespace. */

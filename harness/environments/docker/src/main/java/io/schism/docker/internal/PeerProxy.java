@@ -79,8 +79,8 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
     /** A node, with the proxy's port for its clients. */
     private record Member(Sidecar sidecar, List<Endpoint> endpoints, InetSocketAddress forClients) {}
 
-    /** An address of a node, with the agent's address on the same network. */
-    private record Endpoint(int tag, String address, String agentAddress) {}
+    /** An address of a node, with the ID of its network and the agent's address there. */
+    private record Endpoint(int tag, String network, String address, String agentAddress) {}
 
     /** Creates a proxy without nodes. {@code packets} impairs what bypasses it. */
     PeerProxy(AgentContainer agent, Helpers helpers, Sidecar clients, Supplier<NetworkControl> packets) {
@@ -143,12 +143,32 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
         addresses.forEach((network, address) -> {
             int tag = ++lastTag;
             rules.append(TO_PROXY.formatted(tag, agent.control.openPeerPort(sidecar.node(), address, tag)));
-            endpoints.add(new Endpoint(tag, address, Objects.requireNonNull(ofAgent.get(network))));
+            endpoints.add(new Endpoint(tag, network, address, Objects.requireNonNull(ofAgent.get(network))));
         });
         agentNamespace
                 .shell()
                 .run("ip route replace local " + PORT_ADDRESSES + " dev lo && nft -f - <<'EOF'\n" + rules + "EOF");
         return endpoints;
+    }
+
+    /**
+     * Follows a stopped node to a new sidecar on the same networks. A connection to an old address is no longer
+     * redirected, so a peer that keeps using one gets no response, as it would without the proxy.
+     *
+     * @param clientTarget see {@link #add}
+     */
+    synchronized void move(Sidecar sidecar, InetSocketAddress clientTarget) {
+        Node node = sidecar.node();
+        Map<String, String> addresses = helpers.addresses(sidecar.sidecarId());
+        List<Endpoint> endpoints = member(node).endpoints.stream()
+                .map(at -> new Endpoint(
+                        at.tag, at.network, Objects.requireNonNull(addresses.get(at.network)), at.agentAddress))
+                .toList();
+        members.put(node, new Member(sidecar, endpoints, member(node).forClients));
+        // The agent comes last, or it could take a connection for an old address to the new one.
+        nodes().forEach(this::redirect);
+        endpoints.forEach(at -> agent.control.movePeerPort(at.tag, at.address));
+        relay.moveClientPort(node, clientTarget);
     }
 
     Set<Node> nodes() {

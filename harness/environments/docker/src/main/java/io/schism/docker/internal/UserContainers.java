@@ -40,6 +40,17 @@ public interface UserContainers {
         return false;
     }
 
+    /** Returns why Schism cannot replace the containers, with a hint, or empty if it has {@link #composeServices}. */
+    default Optional<String> replaceUnsupportedReason() {
+        return Optional.of("Testcontainers owns these containers, and would lose track of a new one;"
+                + " define them in a Compose file");
+    }
+
+    /** Returns what creates the containers again, once they have started. */
+    default Optional<ComposeServices> composeServices() {
+        return Optional.empty();
+    }
+
     /** Returns whether the engine's machine has an address on the containers' networks; see {@link Egress}. */
     default boolean hasGateways() {
         return true;

@@ -45,6 +45,11 @@ final class LentProxy implements Tappable.Relay {
     }
 
     @Override
+    public void moveClientPort(Node node, InetSocketAddress target) {
+        proxy.moveClientPort(node, target);
+    }
+
+    @Override
     public synchronized int openPeerPort(
             Node node,
             Function<InetAddress, InetSocketAddress> targets,

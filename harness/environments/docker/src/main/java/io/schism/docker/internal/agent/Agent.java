@@ -25,6 +25,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,6 +51,10 @@ public final class Agent implements AgentControl {
     private final TraceSender trace;
     private final Listeners listeners;
     private final Map<String, Relay.Sender> senders = new ConcurrentHashMap<>();
+
+    /** The address that each tag stands for. */
+    private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
+
     private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
     private final AtomicLong lastHandle = new AtomicLong();
     private final NodeDisks disks;
@@ -88,11 +93,17 @@ public final class Agent implements AgentControl {
     @Override
     public int openPeerPort(Node node, String address, int tag) {
         senders.put(address, new Relay.Sender(node, tag));
+        addresses.put(tag, address);
         return relay.orElseThrow()
                 .openPeerPort(
                         node,
-                        local -> new InetSocketAddress(address, originalPort(local)),
+                        local -> new InetSocketAddress(addresses.get(tag), originalPort(local)),
                         remote -> Optional.ofNullable(senders.get(remote.getHostAddress())));
+    }
+
+    @Override
+    public void movePeerPort(int tag, String address) {
+        senders.put(address, Objects.requireNonNull(senders.remove(addresses.put(tag, address))));
     }
 
     private static int originalPort(InetAddress local) {

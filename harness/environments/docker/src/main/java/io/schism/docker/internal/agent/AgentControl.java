@@ -38,6 +38,9 @@ public interface AgentControl {
      */
     int openPeerPort(Node node, String address, int tag);
 
+    /** Gives the port and the tag of an address to the address that succeeds it. */
+    void movePeerPort(int tag, String address);
+
     /** Impairs links between nodes, and returns a handle. */
     long impairLinks(LinkImpairment impairment, List<Link> links);
 

@@ -98,7 +98,7 @@ final class SidecarImage {
     /** Returns the image that the default image is built on, or empty if this machine's programs serve. */
     static Optional<String> publishedBase(String engineArchitecture) {
         boolean local = matchesThisMachine(engineArchitecture)
-                && Stream.of("bash", "nft", "ip", "tc", "ss")
+                && Stream.of("bash", "nft", "ip", "tc", "ss", "getent")
                         .allMatch(name -> SearchPath.findAnywhere(name).isPresent());
         return dockerfile()
                 .lines()
@@ -114,7 +114,7 @@ final class SidecarImage {
         own.put(
                 HOME + "/modules",
                 (ImageSpec.describeRuntime(MODULES) + " " + UTF8_LOCALE).getBytes(StandardCharsets.UTF_8));
-        own.put(HOME + "/programs", String.join(" ", COREUTILS).getBytes(StandardCharsets.UTF_8));
+        own.put(HOME + "/programs", (String.join(" ", COREUTILS) + " getent").getBytes(StandardCharsets.UTF_8));
         return new ImageSpec(
                 LocalImages.REPOSITORY_PREFIX + "pod:" + ImageSpec.digest(List.of(), own),
                 "network tools " + origin,
@@ -135,7 +135,8 @@ final class SidecarImage {
                 ImagePrograms.require("nft", "nftables"),
                 ImagePrograms.require("ip", "iproute2"),
                 ImagePrograms.require("tc", "iproute2"),
-                ImagePrograms.require("ss", "iproute2")));
+                ImagePrograms.require("ss", "iproute2"),
+                ImagePrograms.require("getent", "libc-bin")));
         COREUTILS.forEach(name -> programs.add(ImagePrograms.require(name, "coreutils")));
         // Fallback for kernels whose nftables cannot queue packets; the sidecar probes for that at run time.
         SearchPath.findAnywhere("iptables-legacy").ifPresent(programs::add);

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,6 +64,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     private final Map<Link, LinkState> links = new ConcurrentHashMap<>();
     private final Map<Node, LinkState> selfLinks = new ConcurrentHashMap<>();
     private final Map<Node, ClientPort> clientPorts = new ConcurrentHashMap<>();
+    private final Map<Node, Route> clientRoutes = new ConcurrentHashMap<>();
     private final Map<Node, Map<String, Route>> routes = new ConcurrentHashMap<>();
     private final List<PeerPort> peerPorts = new ArrayList<>(); // confined to the event loop
     /** Looks up which node opened a connection. The lookup is slow and must not block the loop. */
@@ -167,8 +169,9 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     public void openClientPort(Node node, InetSocketAddress at, InetSocketAddress target) {
         LinkState forward = link(Node.CLIENTS, node);
         LinkState backward = link(node, Node.CLIENTS);
-        Route route = route(Node.CLIENTS, new Peer(node, target));
-        ListeningPort listening = listeningPort(at, near -> new Connection(loop, near, route).start());
+        moveClientPort(node, target);
+        ListeningPort listening = listeningPort(
+                at, near -> new Connection(loop, near, Objects.requireNonNull(clientRoutes.get(node))).start());
         open(listening);
         ClientPort port = new ClientPort(listening, target.getPort(), forward, backward);
         clientPorts.put(node, port);
@@ -177,6 +180,11 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
             backward.onChange(port::update);
             return true;
         });
+    }
+
+    /** Sends the later connections to a node's client port to another address. */
+    public void moveClientPort(Node node, InetSocketAddress target) {
+        clientRoutes.put(node, route(Node.CLIENTS, new Peer(node, target)));
     }
 
     /** Queries the kernel about the nodes' loopback sockets. Thread-safe. */
