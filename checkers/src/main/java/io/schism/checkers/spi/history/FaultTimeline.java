@@ -45,7 +45,9 @@ public final class FaultTimeline {
         /** The harness failed, and may have damaged the cluster. */
         HARNESS_FAILED("harness-failed"),
         /** No fault: the node {@code leader} has reported that it leads the Raft term {@code term}. */
-        LEADER_OBSERVED("leader-observed");
+        LEADER_OBSERVED("leader-observed"),
+        /** No fault: a node has lost a data directory that its deployment does not keep. */
+        DATA_LOST("data-lost");
 
         private final String id;
 

@@ -10,6 +10,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.api.spi.storage.Mounts;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.docker.internal.AttachedEnvironment;
@@ -297,6 +298,11 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
         @Override
         public Optional<String> diskUnsupportedReason(Node node, String directory) {
             return prepared.diskUnsupportedReason(node, directory);
+        }
+
+        @Override
+        public Mounts mounts(Node node) {
+            return prepared.mounts(node);
         }
 
         @Override

@@ -17,6 +17,7 @@ import io.schism.results.spi.cluster.Diagram.Partition;
 import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.metrics.TimeSeries;
 import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.RecordedCall;
 import io.schism.results.spi.run.RunRecord;
@@ -145,16 +146,24 @@ public final class RunDiagram {
         }
         return Stream.ofNullable(run.result())
                 .flatMap(result -> Failure.in(result).stream())
-                .map(this::eventsBefore)
+                .map(this::factsAbout)
                 .filter(events -> !events.isEmpty())
                 .findFirst()
                 .orElse(List.of());
     }
 
     /**
-     * Returns the {@link #facts} about any failure of the run, after the {@link #cause} if it is the one that is drawn.
+     * Returns the {@link #facts} about any failure of the run, after the {@link #cause} if it is the one that is drawn,
+     * or else after the data directories that were lost before it.
      */
     public List<String> eventsBefore(Failure failure) {
+        Optional<Cause> loss = DataLoss.before(run, failure.time()).filter(_ -> !failure.exceedsLimit());
+        return Stream.concat(loss.map(Cause::description).stream(), factsAbout(failure).stream())
+                .distinct()
+                .toList();
+    }
+
+    private List<String> factsAbout(Failure failure) {
         if (failure.checker().equals(ApplicationEvents.RESULT)) {
             return ApplicationEvents.story(run, failure);
         }

@@ -16,6 +16,8 @@ public record Cause(Rule rule, String description, long from, List<String> nodes
     public enum Rule {
         /** A majority of nodes lost unsynced writes in a power failure. */
         POWER_LOSS,
+        /** Nodes lost a data directory that their deployment does not keep; see {@link DataLoss}. */
+        DATA_NOT_KEPT,
         /** A node served a read from local state, as it was configured to. */
         LOCAL_READ,
         /** A stale leader served a read from its own state. */

@@ -59,6 +59,11 @@ public final class TestKey<T> {
             .declare("Take the image and the settings from a server's configuration, such as a static pod or a "
                     + "systemd unit. See docs/how-to/test-etcd.md.");
 
+    public static final TestKey<List<String>> STORAGE = key(Section.CLUSTER, "storage", ValueTypes.NAMES)
+            .label("LIST")
+            .byDefault(List.of())
+            .declare("MEDIUM[:DIRECTORY] of all nodes, or of each (default: volume, or as in --from).");
+
     public static final TestKey<String> DATA = key(Section.CLUSTER, "data", ValueTypes.PATH)
             .label("SNAPSHOT")
             .withTraits(Trait.EXTERNAL)

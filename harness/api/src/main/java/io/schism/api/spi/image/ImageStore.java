@@ -51,7 +51,25 @@ public interface ImageStore {
          * @throws io.schism.api.environment.EnvironmentException if Compose is unavailable
          */
         String interpolate(Path file, List<String> nodes, DatabaseProvider system);
+
+        /** Returns what an image sets for its containers; empty if the engine lacks it. Pulls nothing. */
+        default Optional<Defaults> defaults(String image) {
+            return Optional.empty();
+        }
     }
+
+    /**
+     * What an image sets for its containers.
+     *
+     * @param workingDirectory empty for the root
+     * @param volumes the paths of its {@code VOLUME}s
+     */
+    record Defaults(
+            List<String> entrypoint,
+            List<String> command,
+            Map<String, String> variables,
+            String workingDirectory,
+            List<String> volumes) {}
 
     /**
      * An image that exists in the engine.

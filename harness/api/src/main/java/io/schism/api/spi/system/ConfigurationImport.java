@@ -5,6 +5,7 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.checkers.UsageException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A {@link io.schism.api.system.timeouts.TimeoutModel} that turns the whole configuration of a user's server into settings, for {@code --from}. Thread-safe. */
 public interface ConfigurationImport {
@@ -61,6 +62,15 @@ public interface ConfigurationImport {
      * @throws UsageException if the program rejects a key; the message continues a sentence about the file
      */
     Imported importConfiguration(Server server, SystemOptions options, boolean lockStep);
+
+    /**
+     * Returns the data directory of a server. A relative path starts at its working directory.
+     *
+     * @param complete whether it has no further keys, so that the system's default applies if none names the directory
+     */
+    default Optional<String> dataDirectory(Server server, boolean complete) {
+        return Optional.empty();
+    }
 
     /** Returns whether a key may be a setting that all servers share, unlike a name, an address or a path. */
     boolean isSetting(Assignment key);

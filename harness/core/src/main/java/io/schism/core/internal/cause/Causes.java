@@ -2,29 +2,57 @@ package io.schism.core.internal.cause;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.results.spi.cluster.CauseContext;
 import io.schism.results.spi.cluster.ViolationCalls;
 import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.verdict.Failure;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds the likely cause of a violation. Reporting no cause is preferable to guessing a wrong one. */
 public final class Causes {
     private Causes() {}
 
-    /** Returns the cause of the violation that reports draw. */
+    /** Returns the cause of the violation that reports draw, or else of those that involve no calls. */
     public static Optional<Cause> ofFirst(RunRecord run, KnownBugs system) {
-        return ViolationCalls.of(run).flatMap(violation -> of(run, violation.evidence(), system));
+        return ViolationCalls.of(run)
+                .map(violation -> of(run, violation.evidence(), system))
+                .orElseGet(() -> lossBeforeViolation(run));
+    }
+
+    /** Returns the data directories that were lost before any violation of a checked run. */
+    public static Optional<Cause> lossBeforeViolation(RunRecord run) {
+        if (DataLoss.before(run, OptionalLong.empty()).isEmpty()) {
+            return Optional.empty();
+        }
+        return Stream.ofNullable(run.result())
+                .flatMap(result -> Failure.in(result).stream().flatMap(failure -> times(failure, result)))
+                .flatMap(time -> DataLoss.before(run, time).stream())
+                .findFirst();
+    }
+
+    /** Returns the times of a failure's violations. One that is only counted may be at any time. */
+    private static Stream<OptionalLong> times(Failure failure, CheckResult result) {
+        List<OptionalLong> listed =
+                failure.candidatesIn(result).map(Evidence::time).toList();
+        return Stream.concat(
+                listed.stream(), Stream.of(OptionalLong.empty()).filter(_ -> listed.size() < failure.count()));
     }
 
     /**
-     * Returns the cause from the first rule whose preconditions all hold. The system's own rule comes first. Takes time
-     * linear in the length of the history.
+     * Returns the cause from the first rule whose preconditions all hold. A lost data directory comes first, and then
+     * the system's own rule. Takes time linear in the length of the history.
      */
     public static Optional<Cause> of(RunRecord run, Evidence evidence, KnownBugs system) {
-        return system.causeOf(run, evidence)
+        return DataLoss.before(run, evidence.time())
+                .or(() -> system.causeOf(run, evidence))
                 .or(() -> CauseContext.of(run, evidence).flatMap(Causes::inAnySystem));
     }
 

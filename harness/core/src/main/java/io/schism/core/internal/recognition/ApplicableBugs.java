@@ -94,13 +94,24 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
 
     /** Excuses the broken rules that a bug explains by the trace alone, unless their total exceeds its limit. */
     public ProtocolReport excuse(ProtocolReport report) {
+        return excuseBefore(Long.MAX_VALUE, report);
+    }
+
+    /** Like {@link #excuse}, but only for findings whose violations are all known to precede a time. */
+    public ProtocolReport excuseBefore(long time, ProtocolReport report) {
         Map<KnownBug, Long> totals = new HashMap<>();
         report.findings()
                 .forEach(
                         finding -> explaining(finding).ifPresent(bug -> totals.merge(bug, finding.count(), Long::sum)));
         return report.excusing(finding -> explaining(finding)
                 .filter(bug -> totals.getOrDefault(bug, 0L) <= bug.maxViolations())
+                .filter(bug -> time == Long.MAX_VALUE || bug.documented() || precedes(finding, time))
                 .map(KnownBug::id));
+    }
+
+    private static boolean precedes(Finding finding, long time) {
+        return finding.occurrences().size() == finding.count()
+                && finding.occurrences().stream().allMatch(each -> each.time() < time);
     }
 
     private Optional<KnownBug> explaining(Finding finding) {

@@ -118,6 +118,7 @@ final class CommandParser {
         List<String> launcher = words.subList(0, start.get());
         boolean inContainer = launcher.stream().anyMatch(word -> word.matches("(?:.*/)?(?:docker|podman)"));
         server.image = inContainer ? imageIn(words.subList(0, start.get() + 1)) : section.image;
+        server.container = inContainer ? DeployedContainer.UNKNOWN : section.container;
         readArguments(launcher, server);
         // The launcher's own flags are not the server's.
         server.remove(inherited, Section.Entry::flag);

@@ -50,7 +50,7 @@ final class ConfigurationReader {
         this.system = system;
         this.known = known;
         plain = system.deployments().get(0);
-        program = system.displayName().replaceFirst(".* ", "").toLowerCase(Locale.ROOT);
+        program = program(system);
         serverKeys = Stream.of(ServerKeys.values())
                 .filter(keys -> sample(plain).stream().anyMatch(entry -> keys.identifies(entry.key())))
                 .findFirst();
@@ -59,6 +59,11 @@ final class ConfigurationReader {
         } catch (InputException e) {
             throw files.isPresent() ? e : incomplete(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns the name of a system's executable. */
+    static String program(TimeoutModel system) {
+        return system.displayName().replaceFirst(".* ", "").toLowerCase(Locale.ROOT);
     }
 
     Configuration read() {

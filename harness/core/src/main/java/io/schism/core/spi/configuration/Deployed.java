@@ -8,8 +8,9 @@ import java.util.Optional;
  * The servers that a configuration describes.
  *
  * @param servers their keys; never empty
+ * @param containers the container of each server
  * @param image the image of the first server
  * @param size the size of the cluster, if the configuration shows it
  * @param unread the files and variables that it refers to, and that may add keys
  */
-record Deployed(List<Server> servers, Optional<String> image, Optional<Integer> size, List<String> unread) {}
+record Deployed(List<Server> servers, List<DeployedContainer> containers, Optional<String> image, Optional<Integer> size, List<String> unread) {}

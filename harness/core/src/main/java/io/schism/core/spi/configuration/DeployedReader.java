@@ -55,6 +55,7 @@ final class DeployedReader {
             Section whole = new Section(file.toString(), Kind.KEYS);
             members.forEach(whole::include);
             whole.image = audience.get() == Reader.PRODUCT ? "" : members.get(0).image;
+            whole.container = members.size() == 1 && audience.get() == Reader.SERVER ? members.get(0).container : DeployedContainer.UNKNOWN;
             servers = List.of(whole);
         }
         var deployment = reader.deployment(members);
@@ -62,6 +63,7 @@ final class DeployedReader {
                 servers.stream()
                         .map(server -> new Server(keys(server), audience.get(), deployment))
                         .toList(),
+                servers.stream().map(server -> server.container).toList(),
                 Optional.of(withDefaults(servers.get(0).image)).filter(image -> !image.isEmpty()),
                 ConfigurationReader.size(members, deployment),
                 List.copyOf(unread)));

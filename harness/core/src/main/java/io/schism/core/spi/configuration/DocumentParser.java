@@ -1,5 +1,8 @@
 package io.schism.core.spi.configuration;
 
+import io.schism.api.spi.storage.ComposeVolumes;
+import io.schism.api.spi.storage.Medium;
+import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.YamlText;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.tools.jackson.core.JacksonException;
@@ -50,6 +54,9 @@ final class DocumentParser {
 
     /** The ConfigMaps by name, and the files in them by key. */
     private final Map<String, List<Section>> provided = new HashMap<>();
+
+    /** Returns the mounts of a container in the Compose file or the pod that is being read. */
+    private Function<Map<?, ?>, Optional<Mounts>> volumes = _ -> Optional.empty();
 
     DocumentParser(ConfigurationParser parser, CommandParser commands, String program) {
         this.parser = parser;
@@ -126,7 +133,13 @@ final class DocumentParser {
     private void walk(String path, @Nullable Object node, Section section, int replicas) {
         int earlier = section.entries.size();
         if (node instanceof Map<?, ?> map) {
-            walkMap(path, map, section, replicas);
+            var outer = volumes;
+            volumes = volumesOf(map).orElse(outer);
+            try {
+                walkMap(path, map, section, replicas);
+            } finally {
+                volumes = outer;
+            }
         } else if (node instanceof List<?> list && isCarrier(path) && areScalars(list)) {
             parser.add(section, lastKey(path), "", Syntax.KEY); // the key can reveal the deployment
             commands.readFlags(parser.carriesForeignFlags(lastKey(path)) ? List.of() : words(list), section);
@@ -145,6 +158,32 @@ final class DocumentParser {
             parser.add(section, path, "$" + path, Syntax.KEY); // Compose takes it from the shell
         }
         ConfigurationParser.syntaxIn(lastKey(path)).ifPresent(syntax -> section.declare(earlier, syntax));
+    }
+
+    /** Returns what reads the mounts of the containers in a Compose file or a Kubernetes object. */
+    private static Optional<Function<Map<?, ?>, Optional<Mounts>>> volumesOf(Map<?, ?> object) {
+        // RKE's file, which lists nodes, has services of another kind.
+        if (object.get("services") instanceof Map<?, ?> services && !object.containsKey("nodes")) {
+            ComposeVolumes compose = new ComposeVolumes(object, _ -> false);
+            return Optional.of(service ->
+                    services.containsValue(service) ? Optional.of(compose.of(service)) : Optional.empty());
+        }
+        return PodVolumes.of(object).map(pod -> pod::mounts);
+    }
+
+    /** Returns the container of a service or a pod. One without an image is only a patch for another. */
+    private DeployedContainer container(Map<?, ?> map) {
+        return volumes.apply(map)
+                .filter(_ -> map.get("image") instanceof String || map.containsKey("build"))
+                .map(mounts -> mounts.otherwise() == Medium.POD_CONTAINER
+                        ? new DeployedContainer(
+                                mounts, words(map.get("command")), words(map.get("args")), text(map, "workingDir"))
+                        : new DeployedContainer(
+                                mounts,
+                                words(map.get("entrypoint")),
+                                words(map.get("command")),
+                                text(map, "working_dir")))
+                .orElse(DeployedContainer.UNKNOWN);
     }
 
     /** Throws if only some entries of an installer's list of machines or clusters override a timeout. */
@@ -243,6 +282,7 @@ final class DocumentParser {
         boolean ownImage = repository.matches("(?i)(?:.*[/${-])?" + program + "(?:_image.*|-a\\w+64)?(?:[:@].*)?");
         Section section = parser.open(name.isEmpty() ? "the top level" : name, topLevel ? Kind.KEYS : Kind.OTHER);
         section.image = image instanceof String text ? text : chartImage(image);
+        section.container = container(map);
         section.replicas = count(map.get("replicaCount"), count(map.get("replicas"), replicas));
         if (map.get("deploy") instanceof Map<?, ?> deploy) {
             section.replicas = count(deploy.get("replicas"), section.replicas);

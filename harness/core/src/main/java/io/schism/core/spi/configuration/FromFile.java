@@ -1,6 +1,9 @@
 package io.schism.core.spi.configuration;
 
 import io.schism.api.environment.ContainerImages;
+import io.schism.api.spi.image.ImageStore;
+import io.schism.api.spi.storage.Medium;
+import io.schism.api.spi.storage.Storage;
 import io.schism.api.spi.system.ConfigurationImport;
 import io.schism.api.spi.system.ConfigurationImport.Imported;
 import io.schism.api.system.DatabaseProvider;
@@ -24,10 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Replaces the key {@code from} of a test with the plain keys that its file implies: the system, the image and its
- * environment, the size and the settings. The test's own keys take precedence. A stored test thus never needs the file.
+ * environment, the size, the storage and the settings. The test's own keys take precedence. A stored test thus never needs the file.
  */
 public final class FromFile {
 
@@ -196,6 +200,13 @@ public final class FromFile {
                         TestKey.ENV, plugins.environmentForContainers().name());
             }
             imported = importServers(importer, found.deployed, resolved);
+            List<String> storage = test.has(TestKey.STORAGE) ? List.of() : storage(importer, found, resolved);
+            if (!storage.isEmpty() && lockStep) {
+                dropped.put("lock-step keeps the data", List.of("storage"));
+            } else if (!storage.isEmpty()) {
+                resolved = resolved.with(TestKey.STORAGE, storage);
+                taken.add("storage " + String.join(",", storage));
+            }
         } else {
             imported = importTimeouts(found.model);
         }
@@ -259,6 +270,31 @@ public final class FromFile {
         Map<String, List<String>> dropped = new LinkedHashMap<>(first.dropped());
         dropped.put("other members' values; all get the first's", differing);
         return new Imported(first.settings(), first.taken(), first.replaced(), dropped);
+    }
+
+    /** Returns the value of {@code --storage}; empty if the data of all servers is durable. */
+    private List<String> storage(ConfigurationImport importer, Found found, TestSpec resolved) {
+        Deployed deployed = found.deployed;
+        Optional<ImageStore.Defaults> image = deployed.image()
+                .filter(name -> resolved.has(TestKey.IMAGE) && !Section.PLACEHOLDER.matcher(name).find())
+                .filter(_ -> deployed.unread().isEmpty()
+                        && !deployed.containers().stream().allMatch(DeployedContainer.UNKNOWN::equals))
+                .flatMap(name -> resolved.find(TestKey.ENV)
+                        .map(plugins::environment)
+                        .flatMap(environment -> environment instanceof ImageStore.Provider images
+                                ? images.defaults(name)
+                                : Optional.empty()));
+        String program = ConfigurationReader.program(found.model);
+        List<Storage> all = IntStream.range(0, deployed.servers().size())
+                .mapToObj(i -> deployed.containers().get(i).storage(deployed.servers().get(i), importer, program, image))
+                .toList();
+        if (all.stream().allMatch(storage -> storage.medium() == Medium.VOLUME)) {
+            return List.of();
+        }
+        // A comma separates the items of the list.
+        List<String> items =
+                all.stream().map(storage -> storage.format().replace(',', '?')).toList();
+        return items.stream().distinct().count() == 1 ? items.subList(0, 1) : items;
     }
 
     /** Takes what {@code tune} would, for a system that imports no more than that. */

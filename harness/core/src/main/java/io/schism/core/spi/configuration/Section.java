@@ -83,6 +83,8 @@ final class Section {
     /** The image of a container, with its tag; empty if unknown. */
     String image = "";
 
+    DeployedContainer container = DeployedContainer.UNKNOWN;
+
     /** Whether it holds the values of the system's own chart, which spells the keys in its own way. */
     boolean ofChart;
 

@@ -5,6 +5,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Containers;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.image.ImageStore;
+import io.schism.api.spi.storage.Storage;
 import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.TrialSettings;
 import io.schism.api.spi.system.Upgrades;
@@ -71,6 +72,10 @@ public final class RunOptions {
             test = resolved.test();
             droppedSettings = resolved.dropped();
         }
+        if (test.has(TestKey.STORAGE) && (test.has(TestKey.COMPOSE) || suppliedContainers != null)) {
+            throw new UsageException("your containers declare their own volumes; omit --storage");
+        }
+        test.get(TestKey.STORAGE).forEach(Storage::parse);
         test = PlanSources.withRoomForPlan(registry, test);
         DatabaseProvider system = selectedSystem(registry);
         Secrets.mark(system.secretSettings());

@@ -6,6 +6,7 @@ import io.schism.api.spi.event.EventChecker;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent;
 import io.schism.api.spi.event.RunExtension;
+import io.schism.api.spi.storage.DeclaredStorage;
 import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.RaftEventSource;
 import io.schism.api.spi.tap.Tappable;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -76,6 +78,10 @@ public final class ProtocolExtension implements RunExtension {
     private Supplier<Optional<Tappable.Bypass>> tlsPassedThrough = Optional::empty;
     private volatile List<String> images = List.of();
     private volatile int groupCount;
+
+    /** When a node first lost its data directory. No known bug excuses what follows. */
+    private final AtomicLong firstLoss = new AtomicLong(Long.MAX_VALUE);
+
     private volatile boolean detached;
 
     /** The details of a result whose events were decoded. */
@@ -200,6 +206,7 @@ public final class ProtocolExtension implements RunExtension {
         if (mode == ProtocolMode.OFF) {
             return;
         }
+        run.events().subscribeDirect(DeclaredStorage.Lost.class, lost -> firstLoss.accumulateAndGet(lost.time(), Math::min));
         boolean expected = system instanceof RaftProtocol || mode.requiresCheck() || hasPeers(configuration, system);
         if (expected) {
             addResult(run);
@@ -336,7 +343,7 @@ public final class ProtocolExtension implements RunExtension {
     }
 
     private ProtocolReport excuse(ProtocolReport found) {
-        return found.findings().isEmpty() ? found : excusable().excuse(found);
+        return found.findings().isEmpty() ? found : excusable().excuseBefore(firstLoss.get(), found);
     }
 
     private synchronized ApplicableBugs excusable() {

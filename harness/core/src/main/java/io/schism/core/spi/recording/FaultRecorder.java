@@ -3,6 +3,8 @@ package io.schism.core.spi.recording;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.FaultChanged;
 import io.schism.api.spi.event.RunEvent.ReplicaObserved;
+import io.schism.api.spi.storage.DeclaredStorage;
+import io.schism.api.spi.storage.Storage;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.Records;
@@ -16,6 +18,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Aborted;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Begun;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.NemesisProblem;
+import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.FaultLines;
 import io.schism.results.spi.store.JsonLines;
@@ -48,6 +51,7 @@ public final class FaultRecorder implements AutoCloseable {
         events.subscribeDirect(ReplicaObserved.class, event -> leaders.observed(event.observation()));
         events.subscribeDirect(FaultChanged.class, event -> log(event.fault()));
         events.subscribeDirect(FaultChanged.class, event -> addToHistory(event.fault()));
+        events.subscribeDirect(DeclaredStorage.Lost.class, this::recordLoss);
         events.subscribeDirect(HarnessFailed.class, this::recordFailure);
         events.subscribeDirect(StallDetector.Stalled.class, stall -> recordStall(stall.since(), stall.time()));
     }
@@ -113,6 +117,13 @@ public final class FaultRecorder implements AutoCloseable {
         record(stall, Phase.BEGUN, new Onset(from));
         record(stall, Phase.HEALED);
         stalls.accept(to - from);
+    }
+
+    private void recordLoss(DeclaredStorage.Lost lost) {
+        Storage storage = lost.storage();
+        DataLoss loss =
+                new DataLoss(lost.time(), lost.node().name(), storage.directory(), storage.reason(), storage.hint());
+        recorder.recordNemesis(DataLoss.FUNCTION, loss.toValue());
     }
 
     /** Marks in the history when the environment failed, so that later operations are not checked. */

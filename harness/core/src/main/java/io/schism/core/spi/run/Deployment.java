@@ -12,6 +12,7 @@ import io.schism.api.spi.event.RunEvent.ProcessExited;
 import io.schism.api.spi.event.RunEvent.ProcessStarting;
 import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.storage.DeclaredStorage;
+import io.schism.api.spi.storage.Storage;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.Leadership;
@@ -20,6 +21,7 @@ import io.schism.base.InputException;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.faults.FaultPlanning;
@@ -105,15 +107,29 @@ final class Deployment implements AutoCloseable {
                 .filter(RunExtension.class::isInstance)
                 .map(RunExtension.class::cast)
                 .forEach(this::attach);
-        if (environment instanceof DeclaredStorage.Owner owner) {
-            owner.storage().attach(events);
-        }
+        followStorage(environment);
         attach(protocol);
         run.events().addBacklog(protocol::behind);
         configuration.plugins().services(RunExtension.class).forEach(this::attach);
         environment.prepare(planning.needs());
         Lifecycle.of(system).prepare(environment, directory.path());
         prepared = true;
+    }
+
+    /** Makes the nodes lose the data that their storage does not keep. */
+    private void followStorage(Environment environment) {
+        List<Storage> declared = configuration.get(TestKey.STORAGE).stream()
+                .map(Storage::parse)
+                .toList();
+        if (environment instanceof DeclaredStorage.Owner owner) {
+            List<Node> nodes = environment.nodes();
+            for (int i = 0; i < nodes.size() && !declared.isEmpty(); i++) {
+                owner.storage().declare(nodes.get(i), declared.get(i < declared.size() ? i : 0));
+            }
+            owner.storage().attach(events);
+        } else if (!declared.isEmpty()) {
+            throw new UsageException("--storage needs nodes that Schism creates; omit it");
+        }
     }
 
     /** Returns a phrase that describes the faults, such as {@code with 5 faults}. */

@@ -26,6 +26,7 @@ import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -94,7 +96,10 @@ public record CheckedRun(
         ApplicableBugs bugs = ApplicableBugs.NONE;
         Recognition.Recognized recognized;
         try {
-            if (suspect.isPresent() && checks().verdict() == Verdict.INVALID) {
+            // A node without its data can show the symptoms of any bug.
+            if (suspect.isPresent()
+                    && checks().verdict() == Verdict.INVALID
+                    && Causes.lossBeforeViolation(record).isEmpty()) {
                 bugs = ApplicableBugs.of(suspect.get(), record.info(), baseline.entries());
             }
             recognized = Recognition.classify(record, archive, bugs, checkers, budget);
@@ -104,7 +109,7 @@ public record CheckedRun(
         }
 
         List<Failure> failures = Stream.concat(
-                        recognized.attribution().failures().stream(), observed.exceededLimits().stream())
+                        withDataLoss(recognized.attribution().failures()).stream(), observed.exceededLimits().stream())
                 .map(failure -> failure.withComparison(
                         attributionToLibrary(failure).orElseGet(() -> comparisons.apply(failure))))
                 .toList();
@@ -125,6 +130,16 @@ public record CheckedRun(
                 observed.withChecks(led).withAvoided(withoutDetected(observed.avoided(), failures)),
                 new Attribution(failures, recognized.attribution().label(), cause),
                 ordered);
+    }
+
+    /** Gives a cause to the failures that follow the loss of a data directory, and so ids that no other failure has. */
+    private List<Failure> withDataLoss(List<Failure> failures) {
+        return failures.stream()
+                .map(failure -> DataLoss.before(record, failure.time())
+                        .filter(_ -> failure.bug().isEmpty())
+                        .map(loss -> failure.withCause(loss.rule()))
+                        .orElse(failure))
+                .toList();
     }
 
     /** Returns the target of a run, whose name enters the ids of its failures. */
@@ -167,6 +182,7 @@ public record CheckedRun(
     /** Returns what speaks for blaming an application's library. */
     private Optional<ReferenceEvidence> attributionToLibrary(Failure failure) {
         if (suspect.filter(ApplicationProvider.class::isInstance).isEmpty()
+                || failure.cause() == Cause.Rule.DATA_NOT_KEPT
                 || ApplicationChecker.blamesApplication(failure.anomaly())) {
             return Optional.empty();
         }
@@ -231,6 +247,11 @@ public record CheckedRun(
                     .ifPresent(hint -> notes.add(0, hint));
         }
         notes.addAll(caveatsOfExcusedRules());
+        DataLoss.before(record, OptionalLong.empty())
+                .filter(loss -> result.attribution().cause().stream().noneMatch(cause -> cause.rule() == loss.rule()))
+                .map(Cause::description)
+                .filter(loss -> !notes.contains(loss))
+                .ifPresent(notes::add);
         return store(directory, result, notes);
     }
 

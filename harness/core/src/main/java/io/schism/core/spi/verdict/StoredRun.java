@@ -96,7 +96,10 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
     }
 
     private Optional<ProtocolReport> checkTrace() {
+        boolean lostData =
+                directory.readFailures().stream().anyMatch(failure -> failure.cause() == Cause.Rule.DATA_NOT_KEPT);
         ApplicableBugs excusable = suspect()
+                .filter(_ -> !lostData)
                 .map(provider -> ApplicableBugs.excusable(provider, info.versions()))
                 .orElse(ApplicableBugs.NONE);
         return RaftTraceReader.checkRun(directory.path(), info.timeFormat()).map(excusable::excuse);

@@ -60,6 +60,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     private final String helperImage;
     private final EnvironmentRequest request;
     private final UserContainers containers;
+    private final Map<Node, DataDirectory> data;
     private final ReappliedNetwork links;
     private final ContainerNames names;
     private final ComposeReplacement replacer;
@@ -91,12 +92,13 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
             Setup setup,
             EnvironmentRequest request,
             UserContainers containers,
-            Map<Node, String> data) {
+            Map<Node, DataDirectory> data) {
         super(engine, setup, HostProcesses.ofThisMachine());
         this.run = setup.run();
         this.helperImage = setup.sidecarImage();
         this.request = request;
         this.containers = containers;
+        this.data = data;
         this.replacer = new ComposeReplacement(client, helpers, containers, new Replaced());
         this.links =
                 new ReappliedNetwork(network, node -> !sidecar(node).addresses().isEmpty(), down::contains);
@@ -108,8 +110,8 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
                 this::namesUnsupportedReason);
         instrumentation
                 .disks()
-                .ifPresent(disks -> data.forEach((node, target) ->
-                        volumes.put(node, new UserContainers.DiskVolume(disks.volume(node), target))));
+                .ifPresent(disks -> data.forEach((node, directory) ->
+                        volumes.put(node, new UserContainers.DiskVolume(disks.volume(node), directory.path()))));
         // Until a container runs, the clients' sidecar stands in for its own, to find out what the kernel supports.
         Stream.concat(setup.nodes().stream(), containers.services().stream())
                 .forEach(node -> sidecars.put(node, clients.withAddresses(List.of())));
@@ -125,10 +127,13 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         String run = DockerCleanup.id(request.directory());
         NodeRequirements system = NodeRequirements.of(request.database());
         Map<Node, NodeDefinition> definitions = containers.definitions();
-        Map<Node, String> data = new HashMap<>();
+        Map<Node, DataDirectory> data = new HashMap<>();
         DataFiles layout = DataLayout.of(request.database());
-        definitions.forEach((node, definition) ->
-                definition.data(containers.observedData(node, layout), system).ifPresent(path -> data.put(node, path)));
+        definitions.forEach((node, definition) -> {
+            DataFinder observed = new DataFinder(containers.createdFiles(node), containers.likeliestData(node));
+            DataDirectory.find(definition, containers.mounts(node), observed, system, layout)
+                    .ifPresent(directory -> data.put(node, directory));
+        });
         containers.notes().forEach(request.progress());
         Setup setup = new Setup(
                 run,
@@ -158,15 +163,15 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     }
 
     private static Optional<String> disksUnsupportedReason(
-            UserContainers containers, Map<Node, NodeDefinition> definitions, Map<Node, String> data) {
+            UserContainers containers, Map<Node, NodeDefinition> definitions, Map<Node, DataDirectory> data) {
         if (definitions.isEmpty()) {
             return Optional.of(RUNNING);
         }
         for (Node node : new TreeSet<>(definitions.keySet())) {
-            String directory = data.get(node);
+            DataDirectory directory = data.get(node);
             Optional<String> reason = directory == null
                     ? Optional.of("the data directory of " + node + " is not known; name it " + containers.dataHint())
-                    : containers.diskUnsupportedReason(node, directory);
+                    : containers.diskUnsupportedReason(node, directory.path());
             if (reason.isPresent()) {
                 return reason;
             }
@@ -241,6 +246,8 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
             nodes().forEach(node -> changed(node, NodeChange.STARTING));
             Map<Node, String> ids = containers.start(new Prepared());
             long launched = System.nanoTime();
+            data.forEach((node, directory) ->
+                    storage.declare(node, directory.storage(containers.mounts(node), containers.dataHint())));
             ids.forEach((node, id) -> {
                 adopt(node, id);
                 var _ = DockerCleanup.borrow(client, run, id);
@@ -588,7 +595,8 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     /** Without a disk, the engine empties the directory by itself. */
     @Override
     boolean erase(Node node) {
-        return instrumentation.disks().map(disks -> disks.erase(node)).orElse(true);
+        return instrumentation.disks().map(disks -> disks.erase(node)).orElse(true)
+                && !Objects.requireNonNull(data.get(node)).isDoubtful(containers.mounts(node));
     }
 
     @Override

@@ -110,7 +110,10 @@ final class ComposeIsolation {
         for (String section : List.of("services", "volumes", "networks")) {
             for (var entry : copy.path(section).properties()) {
                 ObjectNode resource = copy.withObjectProperty(section).withObjectProperty(entry.getKey());
-                resource.remove(List.of("name", "external", "driver", "driver_opts"));
+                if (!section.equals("volumes") || !ComposeMounts.isInMemory(resource)) {
+                    resource.remove(List.of("driver", "driver_opts"));
+                }
+                resource.remove(List.of("name", "external"));
                 // Compose would substitute variables.
                 labels.forEach(
                         (key, value) -> resource.withObjectProperty("labels").put(key, value.replace("$", "$$")));

@@ -1,11 +1,15 @@
 package io.schism.docker.internal;
 
+import io.schism.api.spi.storage.ComposeVolumes;
+import io.schism.api.spi.storage.Mounts;
+import io.schism.base.spi.json.Json;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -50,6 +54,23 @@ final class ComposeMounts {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns how durable the file declares the directories of a service. */
+    Mounts declaredBy(String name) {
+        Path project = model.file().toAbsolutePath().normalize().resolveSibling("");
+        return new ComposeVolumes(plain(model.root()), path -> path.startsWith(project)).of(plain(model.service(name)));
+    }
+
+    /** Returns whether a volume is a tmpfs. Its options reach nothing outside the run, so a copy can keep them. */
+    static boolean isInMemory(JsonNode volume) {
+        return volume.path("driver").asString("local").equals("local")
+                && volume.path("driver_opts").isObject()
+                && ComposeVolumes.isInMemory(plain(volume.path("driver_opts")));
+    }
+
+    private static Map<?, ?> plain(JsonNode object) {
+        return Json.plainMapper().treeToValue(object, Map.class);
     }
 
     static List<JsonNode> binds(JsonNode service) {

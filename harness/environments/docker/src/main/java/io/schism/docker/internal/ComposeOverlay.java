@@ -66,7 +66,8 @@ final class ComposeOverlay {
 
     /**
      * Mounts a disk in place of whatever the service has at that directory. If that is in a volume, the disk starts with
-     * what the earlier jobs have left there, and its hooks and the later jobs see the disk.
+     * what the earlier jobs have left there, and its hooks and the later jobs see the disk. {@link
+     * io.schism.api.spi.storage.DeclaredStorage} keeps it from being more durable than what it replaces.
      *
      * @param earlier the jobs that the service depends on
      */

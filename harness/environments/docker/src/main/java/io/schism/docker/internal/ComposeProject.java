@@ -6,9 +6,9 @@ import com.github.dockerjava.api.model.Network;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
+import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.system.ComposeServers;
 import io.schism.api.spi.system.ComposeSettings.ServerOption;
-import io.schism.api.system.DataFiles;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.nemesis.control.Node;
@@ -225,8 +225,18 @@ final class ComposeProject implements UserContainers {
     }
 
     @Override
-    public Optional<String> observedData(Node node, DataFiles layout) {
-        return selection.observation(replica(node)).data().directory(layout);
+    public List<String> createdFiles(Node node) {
+        return selection.observation(replica(node)).data().added();
+    }
+
+    @Override
+    public Optional<String> likeliestData(Node node) {
+        return selection.observation(replica(node)).data().likeliest();
+    }
+
+    @Override
+    public Mounts mounts(Node node) {
+        return new ComposeMounts(model).declaredBy(service(node));
     }
 
     @Override

@@ -84,6 +84,17 @@ record DataFinder(List<String> added, Optional<String> likeliest) {
      * them, as in a volume that the nodes share.
      */
     Optional<String> directory(DataFiles layout) {
+        Set<String> matching = matching(layout);
+        return withLog(layout).or(() -> likeliest.filter(directory -> matching.isEmpty() || matching.contains(directory)));
+    }
+
+    /** Returns the only directory that has the system's log files. */
+    Optional<String> withLog(DataFiles layout) {
+        Set<String> matching = matching(layout);
+        return matching.stream().findFirst().filter(_ -> matching.size() == 1);
+    }
+
+    private Set<String> matching(DataFiles layout) {
         Set<String> matching = new HashSet<>();
         for (String pattern : layout.log()) {
             PathMatcher matcher = FileSystems.getDefault().getPathMatcher(pattern);
@@ -96,9 +107,7 @@ record DataFinder(List<String> added, Optional<String> likeliest) {
                 }
             }
         }
-        return matching.size() == 1
-                ? matching.stream().findFirst()
-                : likeliest.filter(directory -> matching.isEmpty() || matching.contains(directory));
+        return matching;
     }
 
     /** Returns whether a file lies in a directory that may hold data. */

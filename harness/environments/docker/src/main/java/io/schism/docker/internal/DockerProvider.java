@@ -60,6 +60,12 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
     }
 
     @Override
+    public Optional<ImageStore.Defaults> defaults(String image) {
+        TestcontainersLibrary.require();
+        return NodeDefinition.defaultsIfPresent(DockerEngine.connect().client(), image);
+    }
+
+    @Override
     public Environment create(EnvironmentRequest request) {
         TestcontainersLibrary.require();
         if (request.containers().supplied().isPresent()) {

@@ -1,10 +1,9 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
-import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Ports;
-import com.github.dockerjava.api.model.Volume;
+import io.schism.api.spi.storage.Mounts;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
@@ -27,6 +25,9 @@ public final class PreparedContainers {
 
     /** What the current run changes when a container is created. Testcontainers cannot remove a modifier. */
     private final Map<Node, Consumer<CreateContainerCmd>> changes = new ConcurrentHashMap<>();
+
+    /** The mounts with which each container was created. The user's modifiers may have added some. */
+    private final Map<Node, Mounts> created = new ConcurrentHashMap<>();
 
     private final Set<Node> modified = new HashSet<>();
     private final Map<Node, List<Integer>> hiddenPorts = new HashMap<>();
@@ -60,6 +61,14 @@ public final class PreparedContainers {
         return definitions;
     }
 
+    /** See {@link UserContainers#mounts}. */
+    public Mounts mounts(Node node) {
+        return Objects.requireNonNullElseGet(created.get(node), () -> new HostConfigMounts(HostConfig.newHostConfig()
+                        .withBinds(container(node).getBinds())
+                        .withTmpFs(container(node).getTmpFsMapping()))
+                .read());
+    }
+
     /** See {@link UserContainers#holdersUnsupportedReason}. */
     public Optional<String> holdersUnsupportedReason(List<Node> nodes) {
         return nodes.stream()
@@ -88,12 +97,14 @@ public final class PreparedContainers {
         for (Node node : nodes) {
             Optional<String> holder = Optional.ofNullable(holders.get(node));
             Optional<UserContainers.DiskVolume> disk = preparation.disk(node);
-            if (holder.isEmpty() && disk.isEmpty()) {
-                continue;
-            }
             changes.put(node, command -> {
+                HostConfigMounts mounts = new HostConfigMounts(Objects.requireNonNull(command.getHostConfig()));
+                created.put(node, mounts.read());
+                if (holder.isEmpty() && disk.isEmpty()) {
+                    return;
+                }
                 holder.ifPresent(id -> join(command, id));
-                disk.ifPresent(volume -> mount(command, volume));
+                disk.ifPresent(mounts::mount);
                 // The container must be removed before its holder and its volume.
                 Map<String, String> labels = new HashMap<>(Objects.requireNonNullElse(command.getLabels(), Map.of()));
                 labels.putAll(DockerCleanup.labels(preparation.run()));
@@ -126,22 +137,10 @@ public final class PreparedContainers {
                 .withPortBindings(new Ports());
     }
 
-    private static void mount(CreateContainerCmd command, UserContainers.DiskVolume disk) {
-        HostConfig config = Objects.requireNonNull(command.getHostConfig());
-        Volume target = new Volume(disk.target());
-        config.withBinds(Stream.concat(
-                        Stream.of(config.getBinds())
-                                .filter(bind -> !bind.getVolume().equals(target)),
-                        Stream.of(new Bind(disk.name(), target)))
-                .toList());
-        Map<String, String> inMemory = new HashMap<>(Objects.requireNonNullElse(config.getTmpFs(), Map.of()));
-        inMemory.remove(disk.target());
-        config.withTmpFs(inMemory);
-    }
-
     /** Ends the changes of a run. */
     public synchronized void reset() {
         changes.clear();
+        created.clear();
         hiddenPorts.forEach((node, ports) -> container(node).setExposedPorts(ports));
         hiddenPorts.clear();
     }

@@ -1,6 +1,6 @@
 package io.schism.docker.internal;
 
-import io.schism.api.system.DataFiles;
+import io.schism.api.spi.storage.Mounts;
 import io.schism.nemesis.control.Node;
 import java.util.List;
 import java.util.Map;
@@ -62,10 +62,18 @@ public interface UserContainers {
     /** Says how to name the data directory, as the end of a sentence. */
     String dataHint();
 
-    /** Returns the data directory that a node used in a trial start, if there was one and it has shown that. */
-    default Optional<String> observedData(Node node, DataFiles layout) {
+    /** Returns the files that a node has created in a trial start; none if there was no such start. */
+    default List<String> createdFiles(Node node) {
+        return List.of();
+    }
+
+    /** Returns the directory in which a node has most likely stored its data in a trial start. */
+    default Optional<String> likeliestData(Node node) {
         return Optional.empty();
     }
+
+    /** Returns the mounts that the user has declared for a node. They may be complete only after {@link #start}. */
+    Mounts mounts(Node node);
 
     /** Returns whether the nodes need one of the {@link #services}, so that its exit is a crash. */
     default boolean isNeeded(Node service) {

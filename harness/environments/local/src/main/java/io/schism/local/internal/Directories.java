@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.base.spi.file.Owned;
 import io.schism.linux.spi.disk.NodeDisks;
+import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.results.spi.store.NodeData;
 import java.io.IOException;
@@ -63,6 +64,17 @@ final class Directories {
         long bytes = visible(node).clear();
         disks.ifPresent(all -> all.commit(node));
         return bytes;
+    }
+
+    /** Like {@link #wipe}, but past the faults of the node's disk. Returns whether the node had data. */
+    boolean erase(Node node) {
+        try {
+            return disks.isPresent() && disks.get().lossUnsupportedReason().isEmpty()
+                    ? disks.get().erase(node)
+                    : wipe(node) > 0;
+        } catch (IOException e) {
+            throw new FaultException("cannot delete the data of " + node + ": " + e, e);
+        }
     }
 
     /** Replaces the data of a node with the contents of the given subdirectory of its data directory. */

@@ -9,6 +9,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.NodeUsage;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.environment.UnsupportedNetwork;
+import io.schism.api.spi.storage.DeclaredStorage;
 import io.schism.api.spi.tap.PeerKeys;
 import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.Tappable;
@@ -58,7 +59,7 @@ import java.util.stream.Stream;
  *       send first. HTTP/2 does: gRPC sends no call before it has received the server's settings.
  * </ul>
  */
-public final class LocalEnvironment implements Environment, Tappable {
+public final class LocalEnvironment implements Environment, Tappable, DeclaredStorage.Owner {
     private final LocalLayout layout;
     private final Directories directories;
     private final Ports ports;
@@ -72,6 +73,7 @@ public final class LocalEnvironment implements Environment, Tappable {
     private final DutyCycles cycles;
     private final CpuLimits cpu;
     private final Optional<NodeDisks> disks;
+    private final DeclaredStorage storage;
     private boolean closed;
 
     private LocalEnvironment(
@@ -79,6 +81,7 @@ public final class LocalEnvironment implements Environment, Tappable {
         this.layout = layout;
         this.disks = disks;
         directories = new Directories(layout, disks);
+        storage = new DeclaredStorage(directories::erase);
         ports = Ports.ofThisMachine();
         proxy = LinkProxy.of(layout.nodes(), new SplittableRandom());
         try {
@@ -261,6 +264,11 @@ public final class LocalEnvironment implements Environment, Tappable {
     @Override
     public Optional<ClockControl> clocks() {
         return Optional.of(clocks);
+    }
+
+    @Override
+    public DeclaredStorage storage() {
+        return storage;
     }
 
     @Override

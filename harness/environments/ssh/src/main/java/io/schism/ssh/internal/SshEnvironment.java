@@ -6,6 +6,7 @@ import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.admin.LatencyProbe.Latencies;
+import io.schism.api.spi.storage.DeclaredStorage;
 import io.schism.api.system.NodeRequirements;
 import io.schism.linux.spi.limits.CpuLimits;
 import io.schism.linux.spi.network.SshNetwork;
@@ -39,7 +40,7 @@ import java.util.stream.Stream;
  * Runs one node on each of the user's hosts, over SSH. No host is changed until all of them have passed the preflight
  * checks. A reaper process on each host cleans up when the run ends, even if the harness crashes. Thread-safe.
  */
-public final class SshEnvironment implements Environment {
+public final class SshEnvironment implements Environment, DeclaredStorage.Owner {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
     private static final int SAMPLES = 30;
 
@@ -52,6 +53,7 @@ public final class SshEnvironment implements Environment {
     private final CpuLimits cpu;
     private final SshProcesses processes;
     private final SshProvisioning provisioning;
+    private final DeclaredStorage storage = new DeclaredStorage(this::erase);
     private final NodeLogs logs;
     private final AtomicBoolean closed = new AtomicBoolean();
     /** Completes with the reason if a host is permanently lost. Cancelled when the run ends. */
@@ -245,6 +247,15 @@ public final class SshEnvironment implements Environment {
     @Override
     public Optional<CpuControl> cpu() {
         return Optional.of(cpu);
+    }
+
+    @Override
+    public DeclaredStorage storage() {
+        return storage;
+    }
+
+    private boolean erase(Node node) {
+        return !machine(node).run("erase").isBlank();
     }
 
     @Override

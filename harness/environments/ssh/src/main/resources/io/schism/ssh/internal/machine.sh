@@ -175,6 +175,11 @@ wipe() {
   du -sb "$run/data" | cut -f 1 && find "$run/data" -mindepth 1 -delete
 }
 
+# erase: deletes the data, and prints something if there was any.
+erase() {
+  ls -A "$run/data" && wipe >/dev/null
+}
+
 # put_data_file DIR NAME: writes stdin to a file in a new subdirectory of the data directory.
 put_data_file() {
   mkdir "$run/data/$1" && cat >"$run/data/$1/$2" && chown -R 65534:65534 "$run/data/$1"

@@ -117,6 +117,11 @@ final class EtcdTimeouts implements IndexedLogParser, ConfigurationImport {
     }
 
     @Override
+    public Optional<String> dataDirectory(Server server, boolean complete) {
+        return EtcdImport.dataDirectory(server, complete);
+    }
+
+    @Override
     public boolean isSetting(Assignment key) {
         return EtcdImport.isSetting(key);
     }

@@ -101,6 +101,18 @@ public final class EtcdImport {
                 .isPresent();
     }
 
+    /** Implements {@link io.schism.api.spi.system.ConfigurationImport#dataDirectory}. */
+    public static Optional<String> dataDirectory(Server server, boolean complete) {
+        Map<String, Flag> flags = MemberFlags.of(server);
+        // Whatever the name, the directory lies in the working directory.
+        String name = Optional.ofNullable(flags.get("name"))
+                .map(flag -> flag.source().resolved() ? flag.value() : "NAME")
+                .orElse("default");
+        return Optional.ofNullable(flags.get("data-dir"))
+                .map(Flag::value)
+                .or(() -> Optional.of(name + ".etcd").filter(_ -> complete));
+    }
+
     /** @param rejected selects the flags that the tested version rejects */
     Imported run(UnaryOperator<List<String>> rejected) {
         restoreDefaults();

@@ -24,6 +24,7 @@ import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.TestTarget;
+import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
@@ -177,7 +178,9 @@ public final class Triage {
                 .decide(run).stream().filter(Finding::passes).map(Finding::id).toList();
         CampaignRun presumed = run;
         for (Finding decision : gate.decide(run)) {
+            // A deployment that does not keep its data is at fault, whatever the reference does on it.
             if (decision.failure().exceedsLimit()
+                    || decision.failure().cause() == Cause.Rule.DATA_NOT_KEPT
                     || (!target.builds().hasReference() && !known.contains(decision.id()))) {
                 continue;
             }

@@ -1,0 +1,77 @@
+package io.schism.docker.internal;
+
+import io.schism.api.spi.storage.Medium;
+import io.schism.api.spi.storage.Mounts;
+import io.schism.api.spi.storage.Storage;
+import io.schism.api.system.DataFiles;
+import io.schism.api.system.NodeRequirements;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The directory in which a user's container keeps its data.
+ *
+ * @param path an absolute path in the container
+ * @param guessed whether neither the user, the system nor its log files have shown it
+ * @param imageVolumes the {@code VOLUME}s of the image
+ * @param created what the node has created in a trial start, if there was one
+ */
+record DataDirectory(String path, boolean guessed, List<String> imageVolumes, List<String> created) {
+    /**
+     * Returns the directory that the user has named, or else that has the system's log, or else the likeliest. A trial
+     * start cannot see the files on a tmpfs.
+     */
+    static Optional<DataDirectory> find(
+            NodeDefinition node, Mounts mounts, DataFinder observed, NodeRequirements system, DataFiles layout) {
+        Optional<String> ofSystem = system.dataDirectory(node.launch()).flatMap(node::absolute);
+        Optional<String> path = node.data()
+                .or(() -> observed.withLog(layout))
+                .or(() -> ofSystem.filter(directory -> mounts.at(directory) == Medium.TMPFS))
+                .or(() -> observed.directory(layout))
+                .or(() -> ofSystem)
+                .or(() -> onlyTmpfs(mounts))
+                .flatMap(node::absolute);
+        boolean guessed = node.data().isEmpty() && observed.withLog(layout).isEmpty() && !path.equals(ofSystem);
+        return path.map(found -> new DataDirectory(found, guessed, node.imageVolumes(), observed.added()));
+    }
+
+    private static Optional<String> onlyTmpfs(Mounts mounts) {
+        List<String> candidates = mounts.targetsOf(Medium.TMPFS).stream()
+                .filter(target -> DataFinder.mayBeData(target + "/file"))
+                .toList();
+        return candidates.size() == 1 ? Optional.of(candidates.getFirst()) : Optional.empty();
+    }
+
+    /**
+     * Returns how durable the directory is.
+     *
+     * @param declared the mounts of the container, without Schism's disk
+     * @param dataHint see {@link UserContainers#dataHint}
+     */
+    Storage storage(Mounts declared, String dataHint) {
+        Medium medium = declared.withImageVolumes(imageVolumes).at(path);
+        boolean unused = created.stream().noneMatch(file -> Path.of(file).startsWith(path));
+        if (medium == Medium.CONTAINER && unused && writesToVolume(declared)) {
+            return new Storage(Medium.VOLUME, path); // the image has a symbolic link to the volume
+        }
+        if (guessed) {
+            return new Storage(medium, path, "if the data is elsewhere, name its directory " + dataHint);
+        }
+        List<String> volumes = declared.targetsOf(Medium.VOLUME);
+        boolean beside = !volumes.isEmpty() && (medium == Medium.CONTAINER || medium == Medium.ANONYMOUS_VOLUME);
+        return new Storage(medium, path, beside ? "only " + String.join(" and ", volumes) + " would last" : "");
+    }
+
+    /** Returns whether the data may just as well be on a volume, so that losing this directory explains nothing. */
+    boolean isDoubtful(Mounts declared) {
+        return guessed && declared.withImageVolumes(imageVolumes).at(path) != Medium.VOLUME && writesToVolume(declared);
+    }
+
+    private boolean writesToVolume(Mounts declared) {
+        Mounts mounts = declared.withImageVolumes(imageVolumes);
+        return created.stream()
+                .filter(file -> !mounts.byTarget().containsKey(Path.of(file)))
+                .anyMatch(file -> mounts.at(file) == Medium.VOLUME && DataFinder.mayBeData(file));
+    }
+}
