@@ -14,9 +14,18 @@ x-controller: &controller
   KAFKA_LISTENERS: CONTROLLER://:9093
 
 services:
-  controller-a: {image: *image, environment: {<<: *controller, KAFKA_NODE_ID: 100}}
-  controller-b: {image: *image, environment: {<<: *controller, KAFKA_NODE_ID: 101}}
-  controller-c: {image: *image, environment: {<<: *controller, KAFKA_NODE_ID: 102}}
+  controller-a:
+    image: *image
+    environment: {<<: *controller, KAFKA_NODE_ID: 100}
+    volumes: ["a:/var/lib/kafka/data"]
+  controller-b:
+    image: *image
+    environment: {<<: *controller, KAFKA_NODE_ID: 101}
+    volumes: ["b:/var/lib/kafka/data"]
+  controller-c:
+    image: *image
+    environment: {<<: *controller, KAFKA_NODE_ID: 102}
+    volumes: ["c:/var/lib/kafka/data"]
   broker:
     image: *image
     depends_on: [controller-a, controller-b, controller-c]
@@ -26,3 +35,5 @@ services:
       KAFKA_PROCESS_ROLES: broker
       KAFKA_LISTENERS: PLAINTEXT://:9092
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker:9092
+
+volumes: {a: {}, b: {}, c: {}}

@@ -11,15 +11,19 @@ x-server: &server
   expose: [4222]
   environment:
     SYNC_INTERVAL: ${SYNC_INTERVAL:-"2m"}
-  volumes: ["./nats.conf:/etc/nats.conf:ro"]
 
 services:
   a:
     <<: *server
     command: --name a --config /etc/nats.conf
+    volumes: ["./nats.conf:/etc/nats.conf:ro", "a:/data"]
   b:
     <<: *server
     command: --name b --config /etc/nats.conf
+    volumes: ["./nats.conf:/etc/nats.conf:ro", "b:/data"]
   c:
     <<: *server
     command: --name c --config /etc/nats.conf
+    volumes: ["./nats.conf:/etc/nats.conf:ro", "c:/data"]
+
+volumes: {a: {}, b: {}, c: {}}

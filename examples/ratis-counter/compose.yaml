@@ -3,9 +3,10 @@ x-server: &server
   build: {context: ., args: [JAVA_IMAGE]}
   expose: [10024] # serves both clients and peers
   stdin_open: true # the server exits when its input ends
-  volumes: [/data]
 
 services:
-  a: {<<: *server, command: ["0"]}
-  b: {<<: *server, command: ["1"]}
-  c: {<<: *server, command: ["2"]}
+  a: {<<: *server, command: ["0"], volumes: ["a:/data"]}
+  b: {<<: *server, command: ["1"], volumes: ["b:/data"]}
+  c: {<<: *server, command: ["2"], volumes: ["c:/data"]}
+
+volumes: {a: {}, b: {}, c: {}}

@@ -10,8 +10,11 @@ x-redis: &redis
 services:
   primary:
     <<: *redis
-    command: redis-server --protected-mode no --appendonly ${APPENDONLY:-yes} --appendfsync always --repl-diskless-sync-delay 0
+    command: redis-server --protected-mode no --dir /data --appendonly ${APPENDONLY:-yes} --appendfsync always --repl-diskless-sync-delay 0
+    volumes: ["data:/data"]
   replica:
     <<: *redis
     command: redis-server --protected-mode no --replicaof primary 6379
     scale: 2
+
+volumes: {data: {}}

@@ -10,6 +10,8 @@ x-store: &store
     STORAGE: ${SCHISM_STORAGE:-RocksDB}
 
 services:
-  a: {<<: *store, command: [a:8181, /data]}
-  b: {<<: *store, command: [b:8181, /data]}
-  c: {<<: *store, command: [c:8181, /data]}
+  a: {<<: *store, command: [a:8181, /data], volumes: ["a:/data"]}
+  b: {<<: *store, command: [b:8181, /data], volumes: ["b:/data"]}
+  c: {<<: *store, command: [c:8181, /data], volumes: ["c:/data"]}
+
+volumes: {a: {}, b: {}, c: {}}

@@ -6,9 +6,11 @@ x-controller: &controller
   expose: [9770]
 
 services:
-  a: {<<: *controller, configs: [{source: a, target: /app/conf/controller.conf}]}
-  b: {<<: *controller, configs: [{source: b, target: /app/conf/controller.conf}]}
-  c: {<<: *controller, configs: [{source: c, target: /app/conf/controller.conf}]}
+  a: {<<: *controller, configs: [{source: a, target: /app/conf/controller.conf}], volumes: ["a:/data"]}
+  b: {<<: *controller, configs: [{source: b, target: /app/conf/controller.conf}], volumes: ["b:/data"]}
+  c: {<<: *controller, configs: [{source: c, target: /app/conf/controller.conf}], volumes: ["c:/data"]}
+
+volumes: {a: {}, b: {}, c: {}}
 
 configs:
   a:
