@@ -1,11 +1,13 @@
 package io.schism.distribution.bugs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -18,6 +20,7 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Result;
+import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -95,6 +98,37 @@ class CheckStoredRunTest extends RecognitionFixture {
         assertThat(out).contains((exit == 0 ? "accepted  " : "NEW  ") + BUG);
         assertThat(out.contains("this build is not known to be a release")).isEqualTo(exit != 0);
         assertThat(out.contains("accepts this only in a release")).isEqualTo(exit != 0);
+    }
+
+    @Test
+    void noKnownBugExplainsViolationAfterLostDataDirectory() throws IOException {
+        loseData(0);
+        staleRead("a", 2);
+
+        assertThat(store(shippedBaseline(), false).status()).isEqualTo("invalid");
+        assertThat(assertCheck(1, "invalid", "--baseline", Baseline.KNOWN_BUGS).replaceAll("\\s+", " "))
+                .containsOnlyOnce("The data directory /data of n1 was lost")
+                .contains("it is on tmpfs. To keep it, mount a volume.")
+                .doesNotContain(BUG);
+        assertThat(directory.resolve("verdict.json")).content(UTF_8).contains("/data of n1", "data-not-kept");
+    }
+
+    @Test
+    void knownBugExplainsViolationBeforeLostDataDirectory() throws IOException {
+        staleRead("a", 2);
+        loseData(100);
+
+        assertThat(store(shippedBaseline(), false).status()).isEqualTo("accepted");
+        assertThat(directory.resolve("verdict.json"))
+                .content(UTF_8)
+                .containsOnlyOnce("/data of n1")
+                .doesNotContain("data-not-kept");
+    }
+
+    private void loseData(int second) {
+        DataLoss loss = new DataLoss(second * 1_000_000_000L, "n1", "/data", "it is on tmpfs", "mount a volume");
+        operations.add(new Operation(
+                0, loss.time(), Operation.NEMESIS, Operation.Type.INFO, DataLoss.FUNCTION, null, loss.toValue(), null));
     }
 
     @Test

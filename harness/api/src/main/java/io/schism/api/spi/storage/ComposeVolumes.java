@@ -32,14 +32,14 @@ public final class ComposeVolumes {
     /** Returns whether the options of a volume's driver keep it in memory. */
     public static boolean isInMemory(Map<?, ?> options) {
         // The kernel ignores the type of a bind mount.
-        return text(options, "type").matches("tmpfs|ramfs") && !text(options, "o").contains("bind");
+        return text(options, "type").matches("tmpfs|ramfs")
+                && !text(options, "o").contains("bind");
     }
 
     /** Returns the mounts of a service, without the volumes of its image. */
     public Mounts of(Map<?, ?> service) {
         List<Mount> declared = mounts(service);
-        if (service.containsKey("extends")
-                || declared.stream().anyMatch(mount -> !mount.target.matches("/[^$\0]*"))) {
+        if (service.containsKey("extends") || declared.stream().anyMatch(mount -> !mount.target.matches("/[^$\0]*"))) {
             return Mounts.UNKNOWN;
         }
         Map<Path, Medium> byTarget = new LinkedHashMap<>();
@@ -90,9 +90,7 @@ public final class ComposeVolumes {
     }
 
     private Medium ofHostPath(String path) {
-        return !path.matches("/[^\0]*") || inProject.test(Path.of(path))
-                ? Medium.VOLUME
-                : Medium.ofHostPath(path);
+        return !path.matches("/[^\0]*") || inProject.test(Path.of(path)) ? Medium.VOLUME : Medium.ofHostPath(path);
     }
 
     private Medium ofNamed(String name, Map<?, ?> service) {

@@ -24,6 +24,7 @@ import io.schism.results.spi.report.Report;
 import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
+import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
@@ -262,6 +263,10 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
                 .with(checked.result().observed(), CheckerChoice.parts(checker), budget)
                 .decide(baseline, notes::add);
         result.attribution().label().map(BugLabel::describe).ifPresent(notes::add);
+        result.attribution()
+                .cause()
+                .filter(cause -> cause.rule() == Cause.Rule.DATA_NOT_KEPT)
+                .ifPresent(loss -> notes.add(loss.description()));
         return checked.with(result, notes);
     }
 

@@ -208,11 +208,10 @@ final class ConfigurationParser {
             });
         }
         if (!statements.isEmpty()) {
-            Stream.concat(Stream.of(section), sections.stream().skip(earlier))
-                    .forEach(each -> {
-                        each.refer("the template " + statements.get(0), Overrides.NOTHING);
-                        each.container = DeployedContainer.UNKNOWN; // a statement may add mounts
-                    });
+            Stream.concat(Stream.of(section), sections.stream().skip(earlier)).forEach(each -> {
+                each.refer("the template " + statements.get(0), Overrides.NOTHING);
+                each.container = DeployedContainer.UNKNOWN; // a statement may add mounts
+            });
         }
     }
 

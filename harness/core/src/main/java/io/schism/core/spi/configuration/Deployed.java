@@ -13,4 +13,9 @@ import java.util.Optional;
  * @param size the size of the cluster, if the configuration shows it
  * @param unread the files and variables that it refers to, and that may add keys
  */
-record Deployed(List<Server> servers, List<DeployedContainer> containers, Optional<String> image, Optional<Integer> size, List<String> unread) {}
+record Deployed(
+        List<Server> servers,
+        List<DeployedContainer> containers,
+        Optional<String> image,
+        Optional<Integer> size,
+        List<String> unread) {}

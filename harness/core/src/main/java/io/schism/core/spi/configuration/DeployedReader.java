@@ -55,7 +55,9 @@ final class DeployedReader {
             Section whole = new Section(file.toString(), Kind.KEYS);
             members.forEach(whole::include);
             whole.image = audience.get() == Reader.PRODUCT ? "" : members.get(0).image;
-            whole.container = members.size() == 1 && audience.get() == Reader.SERVER ? members.get(0).container : DeployedContainer.UNKNOWN;
+            whole.container = members.size() == 1 && audience.get() == Reader.SERVER
+                    ? members.get(0).container
+                    : DeployedContainer.UNKNOWN;
             servers = List.of(whole);
         }
         var deployment = reader.deployment(members);

@@ -165,8 +165,8 @@ final class DocumentParser {
         // RKE's file, which lists nodes, has services of another kind.
         if (object.get("services") instanceof Map<?, ?> services && !object.containsKey("nodes")) {
             ComposeVolumes compose = new ComposeVolumes(object, _ -> false);
-            return Optional.of(service ->
-                    services.containsValue(service) ? Optional.of(compose.of(service)) : Optional.empty());
+            return Optional.of(
+                    service -> services.containsValue(service) ? Optional.of(compose.of(service)) : Optional.empty());
         }
         return PodVolumes.of(object).map(pod -> pod::mounts);
     }

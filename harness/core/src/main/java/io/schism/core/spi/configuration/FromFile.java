@@ -276,7 +276,8 @@ public final class FromFile {
     private List<String> storage(ConfigurationImport importer, Found found, TestSpec resolved) {
         Deployed deployed = found.deployed;
         Optional<ImageStore.Defaults> image = deployed.image()
-                .filter(name -> resolved.has(TestKey.IMAGE) && !Section.PLACEHOLDER.matcher(name).find())
+                .filter(name -> resolved.has(TestKey.IMAGE)
+                        && !Section.PLACEHOLDER.matcher(name).find())
                 .filter(_ -> deployed.unread().isEmpty()
                         && !deployed.containers().stream().allMatch(DeployedContainer.UNKNOWN::equals))
                 .flatMap(name -> resolved.find(TestKey.ENV)
@@ -286,7 +287,8 @@ public final class FromFile {
                                 : Optional.empty()));
         String program = ConfigurationReader.program(found.model);
         List<Storage> all = IntStream.range(0, deployed.servers().size())
-                .mapToObj(i -> deployed.containers().get(i).storage(deployed.servers().get(i), importer, program, image))
+                .mapToObj(i ->
+                        deployed.containers().get(i).storage(deployed.servers().get(i), importer, program, image))
                 .toList();
         if (all.stream().allMatch(storage -> storage.medium() == Medium.VOLUME)) {
             return List.of();

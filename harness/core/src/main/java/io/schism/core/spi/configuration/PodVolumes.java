@@ -42,13 +42,15 @@ record PodVolumes(Map<?, ?> object, Map<?, ?> pod) {
         if (items(pod.get("containers")).noneMatch(container::equals)) {
             return Optional.empty();
         }
-        if (!(container.getOrDefault("volumeMounts", null) instanceof List<?>) && container.containsKey("volumeMounts")) {
+        if (!(container.getOrDefault("volumeMounts", null) instanceof List<?>)
+                && container.containsKey("volumeMounts")) {
             return Optional.of(Mounts.UNKNOWN);
         }
         Map<Path, Medium> byTarget = new LinkedHashMap<>();
         for (Map<?, ?> mount : items(container.get("volumeMounts")).toList()) {
             String target = text(mount, "mountPath");
-            if (!target.matches("/[^\0]*") || Section.PLACEHOLDER.matcher(target).find()) {
+            if (!target.matches("/[^\0]*")
+                    || Section.PLACEHOLDER.matcher(target).find()) {
                 return Optional.of(Mounts.UNKNOWN);
             }
             if (!text(mount, "readOnly").equals("true")) {
@@ -73,7 +75,8 @@ record PodVolumes(Map<?, ?> object, Map<?, ?> pod) {
     }
 
     private Optional<Medium> medium(Map<?, ?> volume) {
-        if (Stream.of("configMap", "secret", "projected", "downwardAPI", "image").anyMatch(volume::containsKey)) {
+        if (Stream.of("configMap", "secret", "projected", "downwardAPI", "image")
+                .anyMatch(volume::containsKey)) {
             return Optional.empty();
         }
         // A volume without a source is an emptyDir.

@@ -206,7 +206,9 @@ public final class ProtocolExtension implements RunExtension {
         if (mode == ProtocolMode.OFF) {
             return;
         }
-        run.events().subscribeDirect(DeclaredStorage.Lost.class, lost -> firstLoss.accumulateAndGet(lost.time(), Math::min));
+        run.events()
+                .subscribeDirect(
+                        DeclaredStorage.Lost.class, lost -> firstLoss.accumulateAndGet(lost.time(), Math::min));
         boolean expected = system instanceof RaftProtocol || mode.requiresCheck() || hasPeers(configuration, system);
         if (expected) {
             addResult(run);

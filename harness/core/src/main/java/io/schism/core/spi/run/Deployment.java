@@ -118,9 +118,8 @@ final class Deployment implements AutoCloseable {
 
     /** Makes the nodes lose the data that their storage does not keep. */
     private void followStorage(Environment environment) {
-        List<Storage> declared = configuration.get(TestKey.STORAGE).stream()
-                .map(Storage::parse)
-                .toList();
+        List<Storage> declared =
+                configuration.get(TestKey.STORAGE).stream().map(Storage::parse).toList();
         if (environment instanceof DeclaredStorage.Owner owner) {
             List<Node> nodes = environment.nodes();
             for (int i = 0; i < nodes.size() && !declared.isEmpty(); i++) {

@@ -85,7 +85,8 @@ record DataFinder(List<String> added, Optional<String> likeliest) {
      */
     Optional<String> directory(DataFiles layout) {
         Set<String> matching = matching(layout);
-        return withLog(layout).or(() -> likeliest.filter(directory -> matching.isEmpty() || matching.contains(directory)));
+        return withLog(layout)
+                .or(() -> likeliest.filter(directory -> matching.isEmpty() || matching.contains(directory)));
     }
 
     /** Returns the only directory that has the system's log files. */

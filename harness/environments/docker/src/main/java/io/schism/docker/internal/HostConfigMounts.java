@@ -62,7 +62,8 @@ final class HostConfigMounts {
         Path target = Mounts.target(disk.target());
         config.withBinds(Stream.concat(
                         Stream.of(config.getBinds())
-                                .filter(bind -> !Mounts.target(bind.getVolume().getPath()).equals(target)),
+                                .filter(bind -> !Mounts.target(bind.getVolume().getPath())
+                                        .equals(target)),
                         Stream.of(new Bind(disk.name(), new Volume(disk.target()))))
                 .toList());
         config.withMounts(

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param data the data directory, if the user has named it
  * @param imageVolumes the {@code VOLUME}s of the image
  */
-public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optional<String> data, List<String> imageVolumes) {
+public record NodeDefinition(
+        LaunchSpec launch, String workingDirectory, Optional<String> data, List<String> imageVolumes) {
     /**
      * What a container sets in place of its image. A null value leaves the image's.
      *
@@ -35,11 +36,9 @@ public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optiona
     /** Completes the settings of a container with those of its image, which the engine must have. */
     public static NodeDefinition of(DockerClient client, String image, Overrides own, Optional<String> data) {
         Defaults base = defaults(client, image);
-        List<String> command =
-                new ArrayList<>(Objects.requireNonNullElse(own.entrypoint, base.entrypoint()));
+        List<String> command = new ArrayList<>(Objects.requireNonNullElse(own.entrypoint, base.entrypoint()));
         // A new entrypoint also discards the image's command.
-        command.addAll(
-                Objects.requireNonNullElse(own.command, own.entrypoint == null ? base.command() : List.of()));
+        command.addAll(Objects.requireNonNullElse(own.command, own.entrypoint == null ? base.command() : List.of()));
         Map<String, String> variables = new HashMap<>(base.variables());
         variables.putAll(own.variables);
         return new NodeDefinition(
@@ -72,7 +71,9 @@ public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optiona
                 listOf(config.getCmd()),
                 variables,
                 Objects.requireNonNullElse(config.getWorkingDir(), ""),
-                config.getVolumes() == null ? List.of() : List.copyOf(config.getVolumes().keySet()));
+                config.getVolumes() == null
+                        ? List.of()
+                        : List.copyOf(config.getVolumes().keySet()));
     }
 
     private static List<String> listOf(String @Nullable [] values) {
@@ -81,7 +82,11 @@ public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optiona
 
     /** Resolves a path against the working directory. Empty for the root, which no disk can replace. */
     Optional<String> absolute(String path) {
-        return Optional.of(Path.of("/").resolve(workingDirectory).resolve(path).normalize().toString())
+        return Optional.of(Path.of("/")
+                        .resolve(workingDirectory)
+                        .resolve(path)
+                        .normalize()
+                        .toString())
                 .filter(directory -> !directory.equals("/"));
     }
 }

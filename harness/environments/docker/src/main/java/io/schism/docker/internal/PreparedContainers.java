@@ -63,10 +63,12 @@ public final class PreparedContainers {
 
     /** See {@link UserContainers#mounts}. */
     public Mounts mounts(Node node) {
-        return Objects.requireNonNullElseGet(created.get(node), () -> new HostConfigMounts(HostConfig.newHostConfig()
-                        .withBinds(container(node).getBinds())
-                        .withTmpFs(container(node).getTmpFsMapping()))
-                .read());
+        return Objects.requireNonNullElseGet(
+                created.get(node),
+                () -> new HostConfigMounts(HostConfig.newHostConfig()
+                                .withBinds(container(node).getBinds())
+                                .withTmpFs(container(node).getTmpFsMapping()))
+                        .read());
     }
 
     /** See {@link UserContainers#holdersUnsupportedReason}. */

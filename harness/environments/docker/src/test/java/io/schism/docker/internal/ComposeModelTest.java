@@ -217,6 +217,17 @@ class ComposeModelTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"size=1g, true", "bind, false"})
+    void keepsTheOptionsOfAVolumeOnlyIfTheyMakeItATmpfs(String options, boolean kept) throws IOException {
+        ComposeModel model =
+                model("{volumes: {data: {driver_opts: {type: \"tmpfs\", device: \"DIR\", o: \"" + options + "\"}}}}");
+
+        ObjectNode isolated = new ComposeIsolation(model).isolated(Map.of(), "helper");
+
+        assertThat(isolated.at("/volumes/data").has("driver_opts")).isEqualTo(kept);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             a: {MOUNT}                           | /data   |
             a: {MOUNT}, b: {MOUNT}               | /data/a |

@@ -69,9 +69,9 @@ final class Directories {
     /** Like {@link #wipe}, but past the faults of the node's disk. Returns whether the node had data. */
     boolean erase(Node node) {
         try {
-            return disks.isPresent() && disks.get().lossUnsupportedReason().isEmpty()
-                    ? disks.get().erase(node)
-                    : wipe(node) > 0;
+            Optional<NodeDisks> mounted =
+                    disks.filter(all -> all.lossUnsupportedReason().isEmpty());
+            return mounted.isPresent() ? mounted.get().erase(node) : wipe(node) > 0;
         } catch (IOException e) {
             throw new FaultException("cannot delete the data of " + node + ": " + e, e);
         }

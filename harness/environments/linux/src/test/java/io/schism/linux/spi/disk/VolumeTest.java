@@ -48,6 +48,21 @@ final class VolumeTest {
     }
 
     @Test
+    void erasesSyncedFilesSoThatNoPowerFailureRestoresThem() throws IOException {
+        volume.createDirectory("/wal", 0700, ALIVE);
+        long file = volume.create("/wal/log", 0600, false, ALIVE);
+        write(file, "durable", 0);
+        volume.sync(file, true, Operation.SYNC, ALIVE);
+        volume.rename("/wal/log", "/log", ALIVE);
+
+        assertThat(volume.erase()).isOne();
+
+        assertThat(volume.loseUnsynced(1).undone()).isEmpty();
+        assertThat(root).isEmptyDirectory();
+        assertThat(volume.erase()).isZero();
+    }
+
+    @Test
     void losesWritesSinceLastSync() throws IOException {
         long file = volume.create("/log", 0600, false, ALIVE);
         write(file, "durable", 0);
