@@ -86,14 +86,7 @@ public final class SharedProcesses {
      * @param image see {@link ContainerControl#replace}
      */
     public Hold replace(Node node, ContainerControl containers, Optional<String> image) {
-        Hold hold = hold(node, RequiredState.DEAD, containers::stop);
-        try {
-            of(node).locked(nodeState -> containers.replace(node, image));
-            return hold;
-        } catch (RuntimeException e) {
-            FaultException.rollBack(e, () -> Uninterrupted.run(hold::close));
-            throw e;
-        }
+        return hold(node, RequiredState.DEAD, containers::stop, () -> containers.replace(node, image));
     }
 
     /** Pauses the node with SIGSTOP and keeps it paused. */
@@ -207,11 +200,17 @@ public final class SharedProcesses {
     }
 
     private Hold hold(Node node, RequiredState required, Consumer<Node> killer) {
+        return hold(node, required, killer, () -> {});
+    }
+
+    /** Takes a hold and runs an action under the same lock. If either fails, the hold is released. */
+    private Hold hold(Node node, RequiredState required, Consumer<Node> killer, Runnable onceHeld) {
         NodeState shared = of(node);
         shared.locked(nodeState -> {
             nodeState.add(required, 1);
             try {
                 nodeState.reconcile(killer);
+                onceHeld.run();
             } catch (RuntimeException e) {
                 nodeState.add(required, -1);
                 nodeState.reconcileAfter(e);

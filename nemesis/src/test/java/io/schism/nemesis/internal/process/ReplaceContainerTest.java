@@ -14,7 +14,10 @@ import io.schism.nemesis.family.SharedProcesses.Hold;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.api.Timeout;
 
 class ReplaceContainerTest {
     private final SimulatedCluster cluster = new SimulatedCluster(3);
@@ -89,6 +92,17 @@ class ReplaceContainerTest {
         cluster.containers().failReplacements();
 
         assertThatThrownBy(this::inject).isInstanceOf(FaultException.class).matches(FaultException::rolledBack);
+        assertThat(cluster.healthy()).isTrue();
+    }
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
+    void rollsBackForCallerThatHasTheNodesLock() {
+        cluster.containers().failReplacements();
+
+        assertThatThrownBy(() ->
+                        processes.settled(node, () -> processes.replace(node, cluster.containers(), Optional.empty())))
+                .isInstanceOf(FaultException.class);
         assertThat(cluster.healthy()).isTrue();
     }
 
