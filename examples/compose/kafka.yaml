@@ -17,15 +17,15 @@ services:
   controller-a:
     image: *image
     environment: {<<: *controller, KAFKA_NODE_ID: 100}
-    volumes: ["a:/var/lib/kafka/data"]
+    volumes: ["a-data:/var/lib/kafka/data"]
   controller-b:
     image: *image
     environment: {<<: *controller, KAFKA_NODE_ID: 101}
-    volumes: ["b:/var/lib/kafka/data"]
+    volumes: ["b-data:/var/lib/kafka/data"]
   controller-c:
     image: *image
     environment: {<<: *controller, KAFKA_NODE_ID: 102}
-    volumes: ["c:/var/lib/kafka/data"]
+    volumes: ["c-data:/var/lib/kafka/data"]
   broker:
     image: *image
     depends_on: [controller-a, controller-b, controller-c]
@@ -36,4 +36,4 @@ services:
       KAFKA_LISTENERS: PLAINTEXT://:9092
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker:9092
 
-volumes: {a: {}, b: {}, c: {}}
+volumes: {a-data: {}, b-data: {}, c-data: {}}

@@ -16,14 +16,14 @@ services:
   a:
     <<: *server
     command: --name a --config /etc/nats.conf
-    volumes: ["./nats.conf:/etc/nats.conf:ro", "a:/data"]
+    volumes: ["./nats.conf:/etc/nats.conf:ro", "a-data:/data"]
   b:
     <<: *server
     command: --name b --config /etc/nats.conf
-    volumes: ["./nats.conf:/etc/nats.conf:ro", "b:/data"]
+    volumes: ["./nats.conf:/etc/nats.conf:ro", "b-data:/data"]
   c:
     <<: *server
     command: --name c --config /etc/nats.conf
-    volumes: ["./nats.conf:/etc/nats.conf:ro", "c:/data"]
+    volumes: ["./nats.conf:/etc/nats.conf:ro", "c-data:/data"]
 
-volumes: {a: {}, b: {}, c: {}}
+volumes: {a-data: {}, b-data: {}, c-data: {}}

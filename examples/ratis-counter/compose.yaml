@@ -5,8 +5,8 @@ x-server: &server
   stdin_open: true # the server exits when its input ends
 
 services:
-  a: {<<: *server, command: ["0"], volumes: ["a:/data"]}
-  b: {<<: *server, command: ["1"], volumes: ["b:/data"]}
-  c: {<<: *server, command: ["2"], volumes: ["c:/data"]}
+  a: {<<: *server, command: ["0"], volumes: ["a-data:/data"]}
+  b: {<<: *server, command: ["1"], volumes: ["b-data:/data"]}
+  c: {<<: *server, command: ["2"], volumes: ["c-data:/data"]}
 
-volumes: {a: {}, b: {}, c: {}}
+volumes: {a-data: {}, b-data: {}, c-data: {}}

@@ -10,8 +10,8 @@ x-store: &store
     STORAGE: ${SCHISM_STORAGE:-RocksDB}
 
 services:
-  a: {<<: *store, command: [a:8181, /data], volumes: ["a:/data"]}
-  b: {<<: *store, command: [b:8181, /data], volumes: ["b:/data"]}
-  c: {<<: *store, command: [c:8181, /data], volumes: ["c:/data"]}
+  a: {<<: *store, command: [a:8181, /data], volumes: ["a-data:/data"]}
+  b: {<<: *store, command: [b:8181, /data], volumes: ["b-data:/data"]}
+  c: {<<: *store, command: [c:8181, /data], volumes: ["c-data:/data"]}
 
-volumes: {a: {}, b: {}, c: {}}
+volumes: {a-data: {}, b-data: {}, c-data: {}}

@@ -6,11 +6,11 @@ x-controller: &controller
   expose: [9770]
 
 services:
-  a: {<<: *controller, configs: [{source: a, target: /app/conf/controller.conf}], volumes: ["a:/data"]}
-  b: {<<: *controller, configs: [{source: b, target: /app/conf/controller.conf}], volumes: ["b:/data"]}
-  c: {<<: *controller, configs: [{source: c, target: /app/conf/controller.conf}], volumes: ["c:/data"]}
+  a: {<<: *controller, configs: [{source: a, target: /app/conf/controller.conf}], volumes: ["a-data:/data"]}
+  b: {<<: *controller, configs: [{source: b, target: /app/conf/controller.conf}], volumes: ["b-data:/data"]}
+  c: {<<: *controller, configs: [{source: c, target: /app/conf/controller.conf}], volumes: ["c-data:/data"]}
 
-volumes: {a: {}, b: {}, c: {}}
+volumes: {a-data: {}, b-data: {}, c-data: {}}
 
 configs:
   a:
