@@ -2,6 +2,7 @@ package io.schism.cli;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.client.AdapterException;
+import io.schism.api.spi.file.CommandScope;
 import io.schism.api.spi.system.ReportFormat;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.Durations;
@@ -104,6 +105,7 @@ public final class Main implements Runnable, Subcommand.Root {
         PrintWriter out = utf8(standardOutput);
         System.setErr(MaskedStream.of(System.err));
         System.setOut(System.err);
+        CommandScope.printWith(line -> System.err.println(SafeWriter.line(line)));
 
         int exit = ExitCode.HARNESS.number();
         try {

@@ -42,7 +42,7 @@ class ComposeShapesIT {
     void refusesNamedNodesOfTwoClusters() throws Exception {
         ForkedJvm.Result result = test("two-clusters.yaml", "--compose-nodes=a,b,alone");
 
-        assertThat(result.output())
+        assertThat(withoutProgress(result))
                 .contains("separate clusters, [a, b] and [alone]")
                 .hasLineCount(1);
         assertThat(result.exit()).isEqualTo(64);
@@ -98,7 +98,7 @@ class ComposeShapesIT {
     void refusesClusterThatCannotWorkInOneLine(String file, String cause) throws Exception {
         ForkedJvm.Result result = test(file);
 
-        assertThat(result.output()).contains(cause).hasLineCount(1);
+        assertThat(withoutProgress(result)).contains(cause).hasLineCount(1);
         assertThat(result.exit()).isEqualTo(70);
     }
 
@@ -109,6 +109,10 @@ class ComposeShapesIT {
 
         assertThat(result.output()).contains(NODES, "INVALID").containsPattern("Raft rule \\S+-synced");
         assertThat(result.exit()).as(result.output()).isEqualTo(1);
+    }
+
+    private static String withoutProgress(ForkedJvm.Result result) {
+        return result.output().replaceAll("(?m)^(trial start:|building image) .*\n", "");
     }
 
     private ForkedJvm.Result test(String file, String... options) throws Exception {

@@ -29,7 +29,8 @@ public interface ContainerImages {
     }
 
     /**
-     * Runs a command to completion in a temporary container without a network. Pulls the image if necessary.
+     * Runs a command to completion in a temporary container without a network. Pulls the image if necessary. The
+     * output may be that of an earlier call with the same image and command.
      *
      * @return the command's output
      * @throws EnvironmentException if the image is unavailable, or the command fails or times out

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class CommandScope {
 
     private static @Nullable Path own;
     private static boolean relaying;
+    private static volatile Consumer<String> printer = line -> {};
 
     private CommandScope() {}
 
@@ -55,7 +57,12 @@ public final class CommandScope {
         return Map.of(VARIABLE, directory.toString());
     }
 
-    /** Prints a line on the standard error of the command's first process, which the user sees. */
+    /** Names the console of this process. Without one, as in a JUnit test, nothing is printed. */
+    public static void printWith(Consumer<String> lines) {
+        printer = lines;
+    }
+
+    /** Prints a line on the console of the command's first process, which the user sees. */
     public static void announce(String text) {
         String line = Texts.blankControls(text);
         Optional<Path> directory = inherited();
@@ -67,14 +74,14 @@ public final class CommandScope {
         } catch (IOException ended) {
             // This process is on its own.
         }
-        System.err.println(line);
+        printer.accept(line);
     }
 
     /** A line is appended in one write, so a read ends with a whole one. */
     private static void relay(Path console) {
         try (InputStream lines = Files.newInputStream(console)) {
             while (Sleep.forTime(RELAY_INTERVAL)) {
-                new String(lines.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(System.err::println);
+                new String(lines.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(printer);
             }
         } catch (IOException removed) {
             // Only progress is lost.

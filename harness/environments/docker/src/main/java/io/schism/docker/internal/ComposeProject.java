@@ -10,6 +10,7 @@ import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.system.ComposeServers;
 import io.schism.api.spi.system.ComposeSettings.ServerOption;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
@@ -76,6 +77,10 @@ final class ComposeProject implements UserContainers {
             Optional<String> helperImage,
             Map<String, String> variables,
             List<ServerOption> options) {
+        // The first connection loads many classes, for which there is time while Compose reads the file.
+        var _ = DaemonThread.start("schism-connect", () -> {
+            var _ = DockerEngine.unsupportedReason();
+        });
         ComposeNetworks networks = ComposeNetworks.of(
                 read(file, named, system, variables),
                 () -> ComposeNetworks.inUse(DockerEngine.connect().client()));

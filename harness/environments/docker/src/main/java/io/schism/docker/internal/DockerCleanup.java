@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -22,11 +23,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 
 /**
  * Removes the containers, networks and volumes of runs. Finds them by label, so it also works after the harness has
@@ -42,6 +47,7 @@ public final class DockerCleanup {
     private static final String BORROWED_LABEL = "io.schism.borrowed";
 
     private static final int TAG_DIGITS = 6;
+    private static final int PARALLEL_REMOVALS = 8;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration GRACE = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
@@ -142,15 +148,34 @@ public final class DockerCleanup {
                 .filter(wanted)
                 .sorted(Comparator.comparing(Resource::kind).thenComparingInt(it -> removalRank(it.name())))
                 .toList();
-        for (Resource resource : resources) {
-            if (removable.test(resource)) {
-                resource.label(BORROWED_LABEL).ifPresent(this::thaw);
-                owned.remove(resource, run.isPresent());
-                lines.add("removed " + resource.kind().name().toLowerCase(Locale.ROOT) + " " + resource.name());
-            } else {
-                lines.add(whyKept(resource));
+        List<List<Resource>> groups = resources.stream()
+                .collect(Collectors.groupingBy(
+                        it -> List.of(it.kind(), removalRank(it.name())), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .flatMap(alike -> alike.stream().gather(Gatherers.windowFixed(PARALLEL_REMOVALS)))
+                .toList();
+        for (List<Resource> group : groups) {
+            Map<Resource, String> outcomes = new ConcurrentHashMap<>();
+            try {
+                // The engine mostly waits for the kernel while it removes a container.
+                DaemonThread.forEach(
+                        "schism-cleanup",
+                        group,
+                        resource -> outcomes.put(
+                                resource, removable.test(resource) ? remove(resource, run) : whyKept(resource)));
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : e;
+            } finally {
+                group.stream().filter(outcomes::containsKey).map(outcomes::get).forEach(lines::add);
             }
         }
+    }
+
+    private String remove(Resource resource, Optional<String> run) {
+        resource.label(BORROWED_LABEL).ifPresent(this::thaw);
+        owned.remove(resource, run.isPresent());
+        return "removed " + resource.kind().name().toLowerCase(Locale.ROOT) + " " + resource.name();
     }
 
     private static String whyKept(Resource resource) {

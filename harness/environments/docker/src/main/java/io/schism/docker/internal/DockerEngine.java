@@ -224,6 +224,11 @@ public final class DockerEngine {
                 .anyMatch(digest -> digest.startsWith(repository) || digest.startsWith("docker.io/" + repository));
     }
 
+    /** Returns the ID of an image that the engine has. */
+    String imageId(String image) {
+        return String.valueOf(client.inspectImageCmd(image).exec().getId());
+    }
+
     /** Returns whether the engine has an image. */
     boolean contains(String image) {
         try {

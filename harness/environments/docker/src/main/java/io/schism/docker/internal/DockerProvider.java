@@ -143,7 +143,10 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
         TestcontainersLibrary.require();
         DockerEngine engine = DockerEngine.connect();
         engine.requireImage(image);
-        return engine.runCommand(image, command);
+        return AnswerCache.ofUser()
+                .reuseOr(
+                        AnswerCache.Key.of(List.of(engine.imageId(image), command)),
+                        () -> new AnswerCache.Answer(engine.runCommand(image, command), true));
     }
 
     @Override

@@ -77,8 +77,8 @@ final class TrialStart {
         TrialStart trial = new TrialStart(model, selection, helperBase);
         try (TrialStartWaits _ = trial.waits) {
             trial.provideImages();
-            return TrialStartCache.ofUser()
-                    .reuseOr(trial.key(named, system, identity), model, () -> trial.run(identity));
+            return KeptSelection.read(
+                    AnswerCache.ofUser().reuseOr(trial.key(named, system, identity), () -> trial.run(identity)), model);
         }
     }
 
@@ -108,7 +108,7 @@ final class TrialStart {
     }
 
     /** An adapter that cannot be asked adds only its name and port, so that editing it costs no trial. */
-    private TrialStartKey key(List<String> named, DatabaseProvider system, Optional<ClusterIdentity> identity) {
+    private AnswerCache.Key key(List<String> named, DatabaseProvider system, Optional<ClusterIdentity> identity) {
         ComposeModel model = leftOut.rest();
         List<String> facts = new ArrayList<>(List.of(
                 system.name(),
@@ -116,20 +116,18 @@ final class TrialStart {
                 named.toString(),
                 leftOut.notes().toString(),
                 engine.description(),
-                imageId(helperImage)));
+                engine.imageId(helperImage)));
         for (String service : model.services()) {
-            facts.add(model.isBuilt(service) ? imageContent(model.image(service)) : imageId(model.image(service)));
-            model.furtherImages(service).forEach(image -> facts.add(engine.contains(image) ? imageId(image) : ""));
+            facts.add(
+                    model.isBuilt(service) ? imageContent(model.image(service)) : engine.imageId(model.image(service)));
+            model.furtherImages(service)
+                    .forEach(image -> facts.add(engine.contains(image) ? engine.imageId(image) : ""));
         }
         return TrialStartKey.of(
                 model,
                 facts,
                 identity.map(ClusterIdentity::askedWith).orElse(Map.of()),
                 identity.isPresent() ? List.of(TrialStart.class, system.getClass()) : List.of(TrialStart.class));
-    }
-
-    private String imageId(String image) {
-        return String.valueOf(client.inspectImageCmd(image).exec().getId());
     }
 
     /** Every build yields a new ID, because Compose labels the image with the project, whose name is new. */
@@ -140,7 +138,7 @@ final class TrialStart {
             config.putAll(all);
             config.keySet().removeAll(List.of("Labels", "Image", "Hostname")); // the last two are of the previous step
         }
-        return details.get("RootFS") == null ? imageId(image) : details.get("RootFS") + " " + config;
+        return details.get("RootFS") == null ? engine.imageId(image) : details.get("RootFS") + " " + config;
     }
 
     private ObjectNode isolated() {
@@ -150,7 +148,7 @@ final class TrialStart {
         return project;
     }
 
-    private TrialStartCache.Outcome run(Optional<ClusterIdentity> identity) {
+    private AnswerCache.Answer run(Optional<ClusterIdentity> identity) {
         CommandScope.announce(
                 TrialStartWaits.PREFIX + "starting " + leftOut.rest().file() + " to find its nodes");
         Thread cleanup = new Thread(() -> new DockerCleanup(engine).removeOwn(run), "schism-trial-cleanup");
@@ -168,15 +166,15 @@ final class TrialStart {
                         (replica, id) -> leaveOutIfFailed(replica.service(), id, selection.lacksMembers(seen)));
                 NodeSelection.Result result = selection.decide(
                         seen, replica -> ContainerLogs.forError(client, containers.getOrDefault(replica, "")));
-                return new TrialStartCache.Outcome(
-                        result.withNotes(observer.unfinishedScripts().stream()
+                return new AnswerCache.Answer(
+                        KeptSelection.write(result.withNotes(observer.unfinishedScripts().stream()
                                 .map(Replica::service)
                                 .distinct()
                                 .filter(result.ports()::containsKey)
                                 .map(service -> "the start script of " + service + " keeps starting programs, so its"
                                         + " first server is taken for the node; if that one is temporary, exec the"
                                         + " real one within a minute")
-                                .toList()),
+                                .toList())),
                         waits.areConclusive() && !leftOut.hasFailures());
             }
         } catch (DockerException | FaultException e) {

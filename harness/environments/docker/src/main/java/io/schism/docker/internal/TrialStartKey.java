@@ -1,7 +1,5 @@
 package io.schism.docker.internal;
 
-import io.schism.base.spi.file.Sha256;
-import io.schism.base.spi.json.Json;
 import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.FileSystemNotFoundException;
@@ -15,24 +13,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Digests of everything that the result of a {@link TrialStart} depends on.
- *
- * @param ofCommand leaves out the content of mounted directories, which may hold the command's own runs
- * @param lasting covers that too, and the code that has decided; empty if some of it cannot be examined
- */
-record TrialStartKey(String ofCommand, Optional<String> lasting) {
-    private static final int DIGITS = 64;
+/** Digests everything that the result of a {@link TrialStart} depends on. Stateless. */
+final class TrialStartKey {
+    private TrialStartKey() {}
 
     /**
-     * Examines what a file refers to.
+     * Examines what a file refers to. Within a command, the key leaves out the content of mounted directories, which may
+     * hold its runs or a growing log.
      *
      * @param model the services that are started
      * @param facts what else the result depends on, such as the images
      * @param credentials see {@link io.schism.api.spi.system.ClusterIdentity#askedWith}
      * @param code a class of each jar that takes part
      */
-    static TrialStartKey of(
+    static AnswerCache.Key of(
             ComposeModel model, List<String> facts, Map<String, String> credentials, List<Class<?>> code) {
         List<Path> paths = Stream.concat(
                         model.services().stream()
@@ -58,11 +52,12 @@ record TrialStartKey(String ofCommand, Optional<String> lasting) {
             parts.add(Files.isDirectory(path) ? "directory" : fingerprint.orElse(""));
         }
         code.forEach(type -> fingerprints.add(origin(type).flatMap(FileFingerprint::of)));
-        String ofCommand = Sha256.ofText(Json.line(parts), DIGITS);
-        return new TrialStartKey(
+        String ofCommand = AnswerCache.Key.of(parts).ofCommand();
+        return new AnswerCache.Key(
                 ofCommand,
                 fingerprints.stream().allMatch(Optional::isPresent)
-                        ? Optional.of(Sha256.ofText(ofCommand + fingerprints, DIGITS))
+                        ? AnswerCache.Key.of(List.of(ofCommand, fingerprints.toString()))
+                                .lasting()
                         : Optional.empty());
     }
 

@@ -94,9 +94,9 @@ final class SkewedProcess {
         }
     }
 
-    /** Returns whether the process still runs the same program. After an exec, the vDSO has a different address. */
-    boolean current() throws IOException {
-        return process.vdso().equals(range);
+    /** Returns whether a process runs the program that was read. In another, or after an exec, the vDSO has moved. */
+    boolean isProgramOf(TargetProcess other) throws IOException {
+        return other.vdso().equals(range);
     }
 
     /** Skews both clocks from now on, replacing any previous skew. */

@@ -76,7 +76,15 @@ public final class VdsoClocks implements ClockControl {
         State state = states.get(node);
         SkewedProcess skewed = state == null ? null : state.process;
         if (skewed != null && processes.apply(node).isPresent()) {
-            wrapFailure(node, "reset the clock of", skewed::restore);
+            wrapFailure(node, "reset the clock of", () -> {
+                try {
+                    skewed.restore();
+                } catch (IOException e) {
+                    if (!isReplaced(node, skewed)) {
+                        throw e;
+                    }
+                }
+            });
         }
         // Remove the state only after the reset has succeeded, so that a failed reset can be retried.
         states.remove(node);
@@ -122,7 +130,21 @@ public final class VdsoClocks implements ClockControl {
         }
         SkewedProcess skewed = state.process;
         Duration[] result = {Duration.ZERO};
-        wrapFailure(node, "read back the clock of", () -> result[0] = reading.of(skewed));
+        wrapFailure(node, "read back the clock of", () -> {
+            try {
+                result[0] = reading.of(skewed);
+            } catch (IOException e) {
+                if (!isReplaced(node, skewed)) {
+                    throw e;
+                }
+                withNodeLock.accept(node, () -> {
+                    if (skewed.equals(state.process) && state.equals(states.get(node))) {
+                        started(node);
+                    }
+                });
+                result[0] = readBack(node, reading);
+            }
+        });
         return result[0];
     }
 
@@ -133,21 +155,34 @@ public final class VdsoClocks implements ClockControl {
             return; // started() applies the skew
         }
         wrapFailure(node, "skew the clock of", () -> {
+            SkewedProcess known = state.process;
             try {
-                SkewedProcess skewed = state.process;
+                SkewedProcess skewed = known;
                 if (skewed == null) {
                     SkewedProcess prepared = preparedProcesses.remove(node);
-                    skewed = prepared != null && prepared.current() ? prepared : SkewedProcess.of(process.get());
+                    skewed = prepared != null && prepared.isProgramOf(process.get())
+                            ? prepared
+                            : SkewedProcess.of(process.get());
                     state.process = skewed;
                 }
                 skewed.skew(state.wall, state.monotonic);
             } catch (IOException e) {
-                if (processes.apply(node).isPresent()) {
+                if (processes.apply(node).isEmpty()) {
+                    state.process = null; // the process has just died, for example from the OOM killer
+                } else if (known != null && isReplaced(node, known)) {
+                    state.process = null;
+                    apply(node, state);
+                } else {
                     throw e;
                 }
-                state.process = null; // the process has just died, for example from the OOM killer
             }
         });
+    }
+
+    /** Returns whether a node has outlived a process, such as a temporary server that its start script has run. */
+    private boolean isReplaced(Node node, SkewedProcess old) throws IOException {
+        Optional<TargetProcess> process = processes.apply(node);
+        return process.isPresent() && !old.isProgramOf(process.get());
     }
 
     private static void wrapFailure(Node node, String action, Step step) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
-class TrialStartCacheTest {
+class AnswerCacheTest {
     private static final String FILE = """
             {"services": {"gone": {"image": "shop"}, "a": {"image": "store", "env_file": ["HERE/variables"],
               "environment": {"SIZE": "1"}, "secrets": [{"source": "token"}], "volumes": [
@@ -45,7 +45,7 @@ class TrialStartCacheTest {
 
     @BeforeEach
     void writeFiles() throws IOException {
-        lasting = directory.resolve("cache/trial-starts");
+        lasting = directory.resolve("cache/containers");
         Files.createDirectory(directory.resolve("directory"));
         for (String name : List.of("variables", "file", "directory/inner", "token", "certificate")) {
             Files.writeString(directory.resolve(name), "old");
@@ -54,19 +54,19 @@ class TrialStartCacheTest {
 
     @Test
     void givesTheWholeResultToALaterCommand() throws IOException {
-        NodeSelection.Result tried = select(command(), key(), true);
+        select(command(), key(), true);
         NodeSelection.Result reused = select(command(), key(), true);
 
         assertThat(trials).isOne();
         assertThat(reused.model().services()).containsExactly("a");
-        assertThat(reused).usingRecursiveComparison().ignoringFields("model").isEqualTo(tried);
+        assertThat(reused).usingRecursiveComparison().ignoringFields("model").isEqualTo(tried());
         assertThat(Files.getPosixFilePermissions(lasting)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"variables", "file", "directory/inner", "directory/new", "token", "certificate"})
     void keyCoversTheContentOfFiles(String name) throws IOException {
-        TrialStartKey before = key();
+        AnswerCache.Key before = key();
         Files.writeString(directory.resolve(name), "new");
 
         assertThat(key().lasting()).isPresent().isNotEqualTo(before.lasting());
@@ -76,7 +76,7 @@ class TrialStartCacheTest {
 
     @Test
     void keyCoversPermissionsButNotTimes() throws IOException {
-        TrialStartKey before = key();
+        AnswerCache.Key before = key();
         Path file = Files.setLastModifiedTime(directory.resolve("file"), FileTime.fromMillis(0));
         assertThat(key()).isEqualTo(before);
 
@@ -104,7 +104,7 @@ class TrialStartCacheTest {
 
     @Test
     void keepsInconclusiveResultOnlyForItsCommand() throws IOException {
-        TrialStartCache command = command();
+        AnswerCache command = command();
         select(command, key(), false);
         select(command, key(), false);
         assertThat(trials).isOne();
@@ -116,8 +116,8 @@ class TrialStartCacheTest {
 
     @Test
     void keepsNothingOfATrialThatFails() throws IOException {
-        TrialStartCache command = command();
-        assertThatThrownBy(() -> command.reuseOr(key(), model(FILE), () -> {
+        AnswerCache command = command();
+        assertThatThrownBy(() -> command.reuseOr(key(), () -> {
                     throw new EnvironmentException("no cluster");
                 }))
                 .hasMessage("no cluster");
@@ -138,7 +138,7 @@ class TrialStartCacheTest {
     @ParameterizedTest
     @ValueSource(strings = {"empty", "truncated", "edited", "of another key", "binary"})
     void replacesEntryThatIsDamagedOrForeign(String damage) throws IOException {
-        select(command(), new TrialStartKey("other", Optional.of("other")), true);
+        select(command(), new AnswerCache.Key("other", Optional.of("other")), true);
         select(command(), key(), true);
         Path entry = lasting.resolve(key().lasting().orElseThrow());
         String text = Files.readString(entry);
@@ -158,7 +158,7 @@ class TrialStartCacheTest {
     @Test
     void worksWithoutAUsableCacheDirectory() throws IOException {
         Files.writeString(directory.resolve("cache"), "a file");
-        TrialStartCache command = command();
+        AnswerCache command = command();
 
         select(command, key(), true);
         select(command, key(), true);
@@ -168,23 +168,23 @@ class TrialStartCacheTest {
 
     @Test
     void deletesOnlyItsOwnOldEntries() throws IOException {
-        select(command(), new TrialStartKey("old", Optional.of("old")), true);
-        select(command(), new TrialStartKey("recent", Optional.of("recent")), true);
+        select(command(), new AnswerCache.Key("old", Optional.of("old")), true);
+        select(command(), new AnswerCache.Key("recent", Optional.of("recent")), true);
         Files.setLastModifiedTime(lasting.resolve("old"), FileTime.fromMillis(0));
         Files.setLastModifiedTime(Files.writeString(lasting.resolve("foreign"), "x\n{}"), FileTime.fromMillis(0));
 
-        select(command(), new TrialStartKey("new", Optional.of("new")), true);
+        select(command(), new AnswerCache.Key("new", Optional.of("new")), true);
 
         assertThat(DirectoryTree.entries(lasting))
                 .extracting(entry -> entry.getFileName().toString())
                 .containsExactlyInAnyOrder("recent", "foreign", "new");
     }
 
-    private TrialStartCache command() throws IOException {
-        return new TrialStartCache(Files.createTempDirectory(directory, "command"), lasting);
+    private AnswerCache command() throws IOException {
+        return new AnswerCache(Files.createTempDirectory(directory, "command"), lasting);
     }
 
-    private TrialStartKey key() throws IOException {
+    private AnswerCache.Key key() throws IOException {
         return TrialStartKey.of(
                 model(FILE),
                 List.of(),
@@ -192,9 +192,16 @@ class TrialStartCacheTest {
                 List.of());
     }
 
-    private NodeSelection.Result select(TrialStartCache cache, TrialStartKey key, boolean conclusive)
-            throws IOException {
-        ComposeModel model = model(FILE);
+    private NodeSelection.Result select(AnswerCache cache, AnswerCache.Key key, boolean conclusive) throws IOException {
+        String tried = KeptSelection.write(tried());
+        String text = cache.reuseOr(key, () -> {
+            trials++;
+            return new AnswerCache.Answer(tried, conclusive);
+        });
+        return KeptSelection.read(text, model(FILE));
+    }
+
+    private NodeSelection.Result tried() throws IOException {
         TrialStartResult seen = new TrialStartResult(
                 new Replica("a", 1),
                 true,
@@ -204,18 +211,8 @@ class TrialStartCacheTest {
                 new DataFinder(List.of("/data/log"), Optional.of("/data")),
                 Optional.empty(),
                 OptionalInt.of(2));
-        return cache.reuseOr(key, model, () -> {
-            trials++;
-            return new TrialStartCache.Outcome(
-                    new NodeSelection.Result(
-                            model.without(List.of("gone")),
-                            Map.of("a", 7000),
-                            Set.of("a"),
-                            Set.of(),
-                            List.of(seen),
-                            notes),
-                    conclusive);
-        });
+        return new NodeSelection.Result(
+                model(FILE).without(List.of("gone")), Map.of("a", 7000), Set.of("a"), Set.of(), List.of(seen), notes);
     }
 
     private ComposeModel model(String json) throws IOException {
