@@ -30,7 +30,7 @@ final class FaultPage {
             # Faults
 
             [Faults and verification](../concepts/faults.md) explains how faults are scheduled, and when they count.
-            `./schism doctor --all` shows which faults work on this machine, and why the others do not.
+            `./schism doctor --all` says which work on this machine, or why not.
 
             ## Choosing faults
 
@@ -61,7 +61,7 @@ final class FaultPage {
             - A fault that takes `nodes` also takes `leader`, the node that led when `nodes` were chosen. If another node leads when the fault is injected,
               the two swap names for the rest of the plan. [`play`](../how-to/play.md) writes such plans.
 
-            A run's `faults.jsonl` leaves most targets to chance again. To hit the same Raft roles with the same settings, use [`schism replay`](../how-to/test-your-build.md#replay-the-failure).
+            A run's `faults.jsonl` draws most targets again; [`schism replay`](../how-to/test-your-build.md#replay-the-failure) keeps the Raft roles and settings.
 
             ## Triggers
 
@@ -132,9 +132,8 @@ final class FaultPage {
                     profile.overlaps() ? "yes" : "no",
                     profile.keepsQuorum() ? "yes" : "no");
         }
-        page.append(
-                        "\nEach intensity includes the faults of the lower ones. In a short run, the interval is reduced so that")
-                .append(" every fault that you name is injected.\n");
+        page.append("\nEach intensity includes the faults of the lower ones. A short run reduces the interval until")
+                .append(" every named fault fits.\n");
     }
 
     private static void targets(StringBuilder page) {

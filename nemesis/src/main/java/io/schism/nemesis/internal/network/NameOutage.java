@@ -67,7 +67,7 @@ record NameOutage(int id, List<Node> hidden, List<Node> restarted, Controls cont
                                         "restart-peer",
                                         (planned, nodes, controls, random) -> new NameOutage(
                                                 planned.id(), nodes, peer(planned, nodes, controls), controls)),
-                        variant("Restarts no node, so it mostly needs another fault.")
+                        variant("Restarts no node.")
                                 .causes(Effect.HIDES_NAMES)
                                 .minIntensity(Intensity.HIGH)
                                 .named(
@@ -78,7 +78,7 @@ record NameOutage(int id, List<Node> hidden, List<Node> restarted, Controls cont
 
     private static FaultVariant.Builder variant(String summary) {
         return FaultVariant.of(summary)
-                .verifiedBy("a lookup from a peer, and the number of the nodes' own lookups that failed")
+                .verifiedBy("a peer's lookup, and the nodes' failed lookups")
                 .needs(Control.NAMES, NameControl::unsupportedReason)
                 .minNodes(2)
                 .targets(Target.values());
