@@ -33,7 +33,7 @@ final class ContainerNames implements NameControl {
 
     /** Takes a query in Base64 and the resolver, and prints the header of the response, if there is one. */
     private static final String QUERY =
-            "{ base64 -d <<<%s >&3 && timeout 1 dd bs=12 count=1 <&3 | base64; } 2>/dev/null 3<>/dev/udp/%s/53 || true";
+            "{ base64 -d <<<%s >&3 && timeout 3 dd bs=12 count=1 <&3 | base64; } 2>/dev/null 3<>/dev/udp/%s/53 || true";
 
     private final List<Node> nodes;
     private final List<Node> services;
