@@ -3,6 +3,8 @@ package io.schism.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.dockerjava.api.model.Mount;
+import com.github.dockerjava.api.model.MountType;
 import io.schism.api.Await;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.base.spi.json.Json;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -97,6 +100,30 @@ class ContainerClusterIT {
             assertThat(TestRecords.of(cluster.finish()).faults()).hasSize(6).allMatch(fault -> fault.verified());
             assertThat(cluster.directory().resolve("raft.jsonl.gz")).isNotEmptyFile();
             assertThat(members).allMatch(member -> member.getExposedPorts().equals(List.of(PORT)));
+        }
+    }
+
+    @Test
+    void losesDataBelowTmpfsThatAModifierMounts() throws Exception {
+        try (Network network = Network.newNetwork()) {
+            List<GenericContainer<?>> members = members(network, "a");
+            members.get(0)
+                    .withCreateContainerCmdModifier(command -> Objects.requireNonNull(command.getHostConfig())
+                            .withMounts(List.of(
+                                    new Mount().withType(MountType.TMPFS).withTarget("/tmp"))));
+
+            ClusterTest.TestResult outcome = ClusterTest.of(ContainerCluster.of("etcd", members))
+                    .workload("set")
+                    .faults("kill")
+                    .faultInterval(Duration.ofSeconds(3))
+                    .timeLimit(Duration.ofSeconds(10))
+                    .seed(1)
+                    .runs(runs)
+                    .run();
+
+            assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);
+            assertThat(ClusterTest.explanation(outcome).replaceAll("\\s+", " "))
+                    .contains("The data directory /tmp/data of n1 was lost", "on tmpfs");
         }
     }
 

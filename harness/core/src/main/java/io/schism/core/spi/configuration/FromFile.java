@@ -116,13 +116,16 @@ public final class FromFile {
     }
 
     /**
-     * Replaces the key {@code from} among the options of a replay. The file then supplies the image and the settings,
-     * but not the size, which belongs to the recording.
+     * Replaces the key {@code from} among the options of a replay. The file then supplies the image, the storage and the
+     * settings, but not the size, which belongs to the recording.
      */
     public static TestSpec resolveForReplay(TestSpec given, Plugins plugins) {
         TestSpec resolved = resolve(given, plugins, line -> {});
-        return resolved.only(key -> given.has(key)
-                || List.of(TestKey.IMAGE, TestKey.ENV, TestKey.SET).contains(key));
+        TestSpec supplied = resolved.only(key -> given.has(key)
+                || List.of(TestKey.IMAGE, TestKey.ENV, TestKey.SET, TestKey.STORAGE)
+                        .contains(key));
+        // A file whose volumes have been fixed must override the storage of the recording.
+        return given.has(TestKey.FROM) ? supplied.withDefault(TestKey.STORAGE, List.of(Medium.VOLUME.id())) : supplied;
     }
 
     private record Found(DatabaseProvider system, TimeoutModel model, Deployed deployed) {}
@@ -206,6 +209,13 @@ public final class FromFile {
             } else if (!storage.isEmpty()) {
                 resolved = resolved.with(TestKey.STORAGE, storage);
                 taken.add("storage " + String.join(",", storage));
+                if (resolved.find(TestKey.ENV)
+                                .map(plugins::environment)
+                                .filter(ContainerImages.class::isInstance)
+                                .isEmpty()
+                        && storage.stream().map(Storage::parse).anyMatch(FromFile::isLostOnlyWithContainer)) {
+                    dropped.put("only --env docker replaces containers", List.of("the loss of the data directory"));
+                }
             }
         } else {
             imported = importTimeouts(found.model);
@@ -297,6 +307,11 @@ public final class FromFile {
         List<String> items =
                 all.stream().map(storage -> storage.format().replace(',', '?')).toList();
         return items.stream().distinct().count() == 1 ? items.subList(0, 1) : items;
+    }
+
+    private static boolean isLostOnlyWithContainer(Storage storage) {
+        return storage.medium().isLostAt(Medium.Event.REPLACED)
+                && !storage.medium().isLostAt(Medium.Event.POWER_LOST);
     }
 
     /** Takes what {@code tune} would, for a system that imports no more than that. */

@@ -65,6 +65,35 @@ class FromFileIT {
                 .contains("replaced");
     }
 
+    @Test
+    void saysThatLocalProcessesCannotLoseAnEmptyDir() throws IOException {
+        FromFile.Resolved resolved = FromFile.read(etcd(pod("emptyDir: {}")), Plugins.installed(), printed::add);
+
+        assertThat(resolved.test().get(TestKey.STORAGE)).containsExactly("empty-dir:/data");
+        assertThat(resolved.dropped()).extracting(ScopeItem::id).contains("the loss of the data directory");
+    }
+
+    @Test
+    void mentionsDurableStorageOnlyToOverrideThatOfARecording() throws IOException {
+        TestSpec test = etcd(pod("hostPath: {path: /var/lib/etcd}"));
+
+        assertThat(FromFile.resolve(test, Plugins.installed(), printed::add).has(TestKey.STORAGE))
+                .isFalse();
+        assertThat(printed).noneMatch(line -> line.contains("storage"));
+        assertThat(FromFile.resolveForReplay(test, Plugins.installed()).get(TestKey.STORAGE))
+                .containsExactly("volume");
+    }
+
+    private static String pod(String volume) {
+        return """
+                kind: Pod
+                spec:
+                  containers:
+                  - {image: etcd, command: [etcd, --data-dir=/data], volumeMounts: [{name: a, mountPath: /data}]}
+                  volumes: [{name: a, %s}]
+                """.formatted(volume);
+    }
+
     private TestSpec etcd(String text) throws IOException {
         NeedsEtcd.version("3.7");
         return from(text).with(TestKey.BINARY, "3.7");

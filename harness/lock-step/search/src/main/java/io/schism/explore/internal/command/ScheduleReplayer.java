@@ -68,9 +68,9 @@ public final class ScheduleReplayer implements Replayer {
     }
 
     private static Recording recording(ScheduleFile schedule, TestSpec test, Options options) {
-        // A schedule starts no container, so it is always confined.
+        // A schedule starts no container, so it is always confined. Its nodes always keep their data.
         List<TestKey<?>> unsupported = options.overrides()
-                .without(TestKey.SET, TestKey.TARGET_NAME, TestKey.CONFINE)
+                .without(TestKey.SET, TestKey.TARGET_NAME, TestKey.CONFINE, TestKey.STORAGE)
                 .keys();
         if (!unsupported.isEmpty()) {
             throw new UsageException("a schedule takes no " + unsupported.get(0).option() + "; remove it");
