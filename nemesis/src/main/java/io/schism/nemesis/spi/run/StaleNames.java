@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -39,19 +38,24 @@ final class StaleNames {
 
     /** What a cache can hold after a fault. */
     private enum Stale {
-        ADDRESS(Effect.CHANGES_ADDRESS, NameCache::answers, "addresses", "networkaddress.cache.ttl"),
-        FAILURE(Effect.HIDES_NAMES, NameCache::failures, "failed lookups", "networkaddress.cache.negative.ttl");
+        ADDRESS(Effect.CHANGES_ADDRESS, "addresses", "networkaddress.cache.ttl"),
+        FAILURE(Effect.HIDES_NAMES, "failed lookups", "networkaddress.cache.negative.ttl");
 
         private final Effect effect;
-        private final Function<NameCache, Duration> time;
         private final String noun;
         private final String property;
 
-        Stale(Effect effect, Function<NameCache, Duration> time, String noun, String property) {
+        Stale(Effect effect, String noun, String property) {
             this.effect = effect;
-            this.time = time;
             this.noun = noun;
             this.property = property;
+        }
+
+        Duration timeIn(NameCache cache) {
+            return switch (this) {
+                case ADDRESS -> cache.answers();
+                case FAILURE -> cache.failures();
+            };
         }
     }
 
@@ -153,7 +157,7 @@ final class StaleNames {
                     .filter(this::leaves)
                     .flatMap(stale -> controls.find(Control.NAME_CACHES).stream()
                             .flatMap(caches -> controls.nodes().stream().map(caches::of))
-                            .map(cache -> new Allowance(stale, stale.time.apply(cache))))
+                            .map(cache -> new Allowance(stale, stale.timeIn(cache))))
                     .filter(allowance -> allowance.time.isPositive())
                     .sorted(Comparator.comparing(Allowance::time))
                     .toList();

@@ -31,10 +31,6 @@ import java.util.stream.Stream;
 final class ContainerNames implements NameControl {
     private static final Pattern PACKETS = Pattern.compile("packets (\\d+)");
 
-    /** Takes a query in Base64 and the resolver, and prints the header of the response, if there is one. */
-    private static final String QUERY =
-            "{ base64 -d <<<%s >&3 && timeout 3 dd bs=12 count=1 <&3 | base64; } 2>/dev/null 3<>/dev/udp/%s/53 || true";
-
     private final List<Node> nodes;
     private final List<Node> services;
     private final Function<Node, Sidecar> sidecars;
@@ -116,9 +112,10 @@ final class ContainerNames implements NameControl {
                 .putLong(1L << 48) // one question, and no records
                 .put(question)
                 .putInt(0x0001_0001); // type A, class IN
-        byte[] header = Base64.getMimeDecoder()
-                .decode(from.shell()
-                        .run(QUERY.formatted(Base64.getEncoder().encodeToString(query.array()), DnsRules.RESOLVER)));
+        String command = "{ base64 -d <<<" + Base64.getEncoder().encodeToString(query.array())
+                + " >&3 && timeout 3 dd bs=12 count=1 <&3 | base64; } 2>/dev/null 3<>/dev/udp/" + DnsRules.RESOLVER
+                + "/53 || true";
+        byte[] header = Base64.getMimeDecoder().decode(from.shell().run(command));
         if (header.length < 12) {
             return Response.OTHER;
         }

@@ -31,18 +31,6 @@ record DnsRules(String chain) {
 
     private static final String TABLE = "ip schism_dns";
 
-    /** Takes the table and the chain. The priority is before connection tracking and the engine's NAT. */
-    private static final String CHAINS = """
-            add table %1$s
-            add counter %1$s %2$s
-            add chain %1$s %2$s_out { type filter hook output priority -300; }
-            add chain %1$s %2$s_in { type filter hook input priority -300; }
-            add chain %1$s %2$s_reply
-            flush chain %1$s %2$s_out
-            flush chain %1$s %2$s_in
-            flush chain %1$s %2$s_reply
-            """;
-
     /** The flags of a response: QR, RD, RA and NXDOMAIN. */
     private static final String NXDOMAIN = "0x8183";
 
@@ -138,7 +126,18 @@ record DnsRules(String chain) {
     }
 
     private String script(Stream<String> statements) {
-        return "nft -f - <<'EOF'\n" + CHAINS.formatted(TABLE, chain) + String.join("\n", statements.toList()) + "\nEOF";
+        // The priority is before connection tracking and the engine's NAT.
+        String chains = """
+                add table %1$s
+                add counter %1$s %2$s
+                add chain %1$s %2$s_out { type filter hook output priority -300; }
+                add chain %1$s %2$s_in { type filter hook input priority -300; }
+                add chain %1$s %2$s_reply
+                flush chain %1$s %2$s_out
+                flush chain %1$s %2$s_in
+                flush chain %1$s %2$s_reply
+                """.formatted(TABLE, chain);
+        return "nft -f - <<'EOF'\n" + chains + String.join("\n", statements.toList()) + "\nEOF";
     }
 
     /** Matches the name, in any letter case, in a message that starts at the given byte of its segment. */
