@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A {@link DatabaseProvider} whose clusters have {@link Upgrades}. A campaign that compares two of its versions rehearses
- * the way from the older to the newer one, and back. Both methods run the programs or images that they are given.
+ * What is particular about the upgrades of a {@link DatabaseProvider}. A campaign that compares two builds of any system
+ * rehearses the way from the older to the newer one, and back, and needs none of this.
  */
 public interface UpgradePaths {
     /**
@@ -20,29 +20,46 @@ public interface UpgradePaths {
     record RejectedFlag(String version, String flag, String replacement) {}
 
     /**
-     * How a cluster gets from one version to another.
+     * What two versions make of the user's flags.
      *
-     * @param settings make the {@code upgrade} fault of a run on the older version install the newer one
-     * @param omissions the settings with which both versions start, despite the rejected flags
-     * @param upgradeUnsupportedReason why the older version cannot be upgraded to the newer one
-     * @param rollbackUnsupportedReason why an upgraded cluster cannot go back
-     * @param flags the number of the user's flags, about each of which both versions were asked
+     * @param asked the number of flags about which both were asked
+     * @param omissions the settings with which both start, despite the rejected flags
      */
-    record UpgradePath(
-            Map<String, String> settings,
-            Map<String, String> omissions,
-            Optional<String> upgradeUnsupportedReason,
-            Optional<String> rollbackUnsupportedReason,
-            int flags,
-            List<RejectedFlag> rejected) {}
+    record Flags(int asked, List<RejectedFlag> rejected, Map<String, String> omissions) {
+        public static final Flags NONE = new Flags(0, List.of(), Map.of());
+    }
 
-    /** Returns the version of the program or image that the options select, whatever their settings. */
-    String versionOf(SystemOptions options);
+    /** Returns those of a system, or the defaults. */
+    static UpgradePaths of(DatabaseProvider system) {
+        return system instanceof UpgradePaths own ? own : new UpgradePaths() {};
+    }
+
+    /** Returns the version in the image that the options select, whatever their settings. May run that image. */
+    default Optional<String> versionInImage(SystemOptions options) {
+        return Optional.empty();
+    }
+
+    /** Returns why the vendor rules out the upgrade between two versions, with the version to install first. */
+    default Optional<String> upgradeUnsupportedReason(String from, String to) {
+        return Optional.empty();
+    }
+
+    /** Returns why a cluster that was upgraded between two versions cannot go back. */
+    default Optional<String> rollbackUnsupportedReason(String from, String to) {
+        return Optional.empty();
+    }
 
     /**
-     * Returns the path between two builds whose options have the same settings.
+     * Runs two builds whose options have the same settings, to ask them about the flags.
      *
      * @param deployed the flags of the user's own servers, of which the settings may lack some
      */
-    UpgradePath upgradePath(SystemOptions older, SystemOptions newer, List<String> deployed);
+    default Flags flags(SystemOptions older, SystemOptions newer, List<String> deployed) {
+        return Flags.NONE;
+    }
+
+    /** Returns what can break a real upgrade although no rehearsal covers it, as a noun phrase for each. */
+    default List<String> notRehearsed() {
+        return List.of();
+    }
 }

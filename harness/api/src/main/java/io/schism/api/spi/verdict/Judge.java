@@ -87,14 +87,15 @@ public final class Judge {
     /**
      * Returns a campaign's result: accepted only if it has an old finding, and simply valid if all are in the baseline.
      *
-     * @param newHarm whether an old finding counts against it, because no earlier campaign has seen its harm
+     * @param refused whether it fails without a new finding: no earlier campaign has seen the harm of an old one, or an
+     *     upgrade is no-go
      */
     public static Result campaign(
-            List<Finding> findings, boolean newHarm, List<Problem> problems, Scope scope, Reasons reasons) {
+            List<Finding> findings, boolean refused, List<Problem> problems, Scope scope, Reasons reasons) {
         Result whole = of(findings, problems, scope, reasons.summary);
         Assessment parts = whole.assessment();
         Assessment results = new Assessment(
-                new Assessment.Result(newHarm ? INVALID : parts.safety().verdict(), reasons.safety),
+                new Assessment.Result(refused ? INVALID : parts.safety().verdict(), reasons.safety),
                 new Assessment.Result(parts.limits().verdict(), reasons.limits),
                 new Assessment.Result(parts.completeness().verdict(), reasons.completeness));
         Verdict verdict = results.verdict();

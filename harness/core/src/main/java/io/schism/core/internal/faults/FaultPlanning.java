@@ -46,7 +46,9 @@ import io.schism.nemesis.spi.event.NodeReports;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
@@ -100,7 +102,12 @@ public final class FaultPlanning {
 
     private FaultSource select() {
         if (configuration.plan().isPresent()) {
-            return new PlanFile(configuration.plugins(), configuration.plan().get(), configuration.timeLimit());
+            FaultPlan plan = configuration.plan().get();
+            Optional<FaultSource> generated =
+                    plan instanceof FaultPlan.Reference(String name) && name.startsWith(TestSpec.BUILTIN)
+                            ? Rehearsal.source(name.substring(TestSpec.BUILTIN.length()), catalog)
+                            : Optional.empty();
+            return generated.orElseGet(() -> new PlanFile(configuration.plugins(), plan, configuration.timeLimit()));
         }
         if (configuration.targeted()) {
             return scenarios(configuration, catalog)

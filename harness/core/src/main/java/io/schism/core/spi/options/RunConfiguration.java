@@ -377,7 +377,7 @@ public final class RunConfiguration {
 
     /** Returns the container image of the nodes, or empty for the system's default. */
     public Optional<String> image() {
-        return containers().compose().map(Compose::image).or(containers()::image);
+        return containers().image().or(() -> containers().compose().map(Compose::image));
     }
 
     /** Returns the nodes of {@code --compose}, if it is given. */

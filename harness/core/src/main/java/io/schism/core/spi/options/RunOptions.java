@@ -113,10 +113,8 @@ public final class RunOptions {
         Secrets.missing(test.get(TestKey.SET)).ifPresent(reason -> {
             throw new UsageException(reason);
         });
-        if (test.has(TestKey.IMAGE)
-                || test.has(TestKey.BINARY)
-                || !(environment instanceof ImageStore.Provider reader)) {
-            throw new UsageException("--compose defines the nodes and their images; omit --env, --image and --binary");
+        if (test.has(TestKey.BINARY) || !(environment instanceof ImageStore.Provider reader)) {
+            throw new UsageException("--compose defines the nodes and their images; omit --env and --binary");
         }
         Map<String, String> explicit = Upgrades.withoutTarget(test.get(TestKey.SET));
         Map<String, String> given = new TreeMap<>(explicit);

@@ -89,6 +89,16 @@ final class ComposeModel {
                 .toList();
     }
 
+    /** Returns a copy in which some services run another image. */
+    ComposeModel withImage(Collection<String> names, String image) {
+        ObjectNode changed = root.deepCopy();
+        names.forEach(name -> changed.withObjectProperty("services")
+                .withObjectProperty(name)
+                .put("image", image)
+                .remove(List.of("build", "pull_policy")));
+        return new ComposeModel(file, changed);
+    }
+
     int replicas(String name) {
         return service(name)
                 .path("scale")

@@ -103,7 +103,8 @@ final class ComposeProject implements UserContainers {
                         .map(identity -> identity.member().settings())
                         .orElse(declared.settings()),
                 new ComposeIsolation(selection.model()).isolated(Map.of(), "").hashCode(),
-                request -> createEnvironment(selection, options, request));
+                request -> createEnvironment(
+                        request.containers().image().map(selection::withImage).orElse(selection), options, request));
     }
 
     /** Reads a file with the profiles that its nodes need. */

@@ -58,6 +58,13 @@ final class NodeSelection {
                     Stream.concat(notes.stream(), further.stream()).toList());
         }
 
+        /** Gives the nodes another image, unless the first has it already. */
+        Result withImage(String image) {
+            return image.equals(model.image(ports.keySet().iterator().next()))
+                    ? this
+                    : new Result(model.withImage(ports.keySet(), image), ports, needed, jobs, seen, notes);
+        }
+
         TrialStartResult observation(Replica replica) {
             return seen.stream()
                     .filter(it -> it.replica().equals(replica))

@@ -356,13 +356,32 @@ public final class EtcdProvider
     }
 
     @Override
-    public String versionOf(SystemOptions options) {
-        return EtcdRelease.of(options).version().text();
+    public Optional<String> versionInImage(SystemOptions options) {
+        return Optional.of(EtcdRelease.of(options).version().text());
     }
 
     @Override
-    public UpgradePath upgradePath(SystemOptions older, SystemOptions newer, List<String> deployed) {
-        return EtcdUpgradePath.of(older, newer, deployed);
+    public Optional<String> upgradeUnsupportedReason(String from, String to) {
+        return EtcdUpgradePath.upgradeUnsupportedReason(version(from), version(to));
+    }
+
+    @Override
+    public Optional<String> rollbackUnsupportedReason(String from, String to) {
+        return EtcdUpgradePath.rollbackUnsupportedReason(version(from), version(to));
+    }
+
+    private static EtcdVersion version(String reported) {
+        return EtcdVersion.tryParse(reported).orElseThrow();
+    }
+
+    @Override
+    public Flags flags(SystemOptions older, SystemOptions newer, List<String> deployed) {
+        return EtcdUpgradePath.flags(older, newer, deployed);
+    }
+
+    @Override
+    public List<String> notRehearsed() {
+        return List.of("the members and the v2 data that an old cluster has stored");
     }
 
     @Override

@@ -116,6 +116,7 @@ public final class EtcdSystem
                 PeerTls,
                 RaftProtocol {
 
+    private static final Duration RESTORED_START_STAGGER = Duration.ofSeconds(2);
     private static final Duration START_STAGGER = Duration.ofMillis(150);
 
     private final EtcdRelease release;
@@ -306,11 +307,12 @@ public final class EtcdSystem
 
     /**
      * Returns the delay between the initial starts of the members. A new member queries its peers, and blocks for a
-     * second on a peer that listens but does not respond yet.
+     * second on a peer that listens but does not respond yet. The initial corruption check of a restored one blocks for
+     * a whole request timeout, and starts only once the member has read its data.
      */
     @Override
     public Duration startInterval() {
-        return START_STAGGER;
+        return backup.isPresent() ? RESTORED_START_STAGGER : START_STAGGER;
     }
 
     @Override

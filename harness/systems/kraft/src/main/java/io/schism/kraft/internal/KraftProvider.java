@@ -8,6 +8,7 @@ import io.schism.api.spi.system.ComposeServers;
 import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.Documented;
 import io.schism.api.spi.system.TimeoutProperties;
+import io.schism.api.spi.system.UpgradePaths;
 import io.schism.api.spi.system.Upgrades;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
@@ -46,6 +47,7 @@ public final class KraftProvider
                 KnownBugs,
                 ComposeServers,
                 ComposeSettings,
+                UpgradePaths,
                 TimeoutProperties {
     private static final Parameter<?> UPGRADE_TO =
             Parameter.text(Upgrades.TO, "", "the target of an [upgrade](faults.md#upgrades)");
@@ -89,6 +91,18 @@ public final class KraftProvider
                 .filter(name -> !name.isBlank())
                 .map(name -> builds.apply(Optional.of(name)));
         return new KraftSystem(initial, target, initial.image().isPresent() ? settings.only(given.keySet()) : settings);
+    }
+
+    @Override
+    public Optional<String> versionInImage(SystemOptions options) {
+        return options.containers()
+                .flatMap(engine -> options.image()
+                        .map(image -> ImageVersion.of(engine, image).version()));
+    }
+
+    @Override
+    public List<String> notRehearsed() {
+        return List.of("the upgrade of brokers", "raising metadata.version, which can end the way back");
     }
 
     @Override

@@ -1,11 +1,12 @@
 package io.schism.etcd.internal.admin;
 
 import io.schism.api.spi.system.Settings;
+import io.schism.api.spi.system.UpgradePaths.Flags;
 import io.schism.api.spi.system.UpgradePaths.RejectedFlag;
-import io.schism.api.spi.system.UpgradePaths.UpgradePath;
 import io.schism.api.system.SystemOptions;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.release.FlagProbe;
+import io.schism.etcd.internal.release.SteppingStones;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdArgument;
 import io.schism.etcd.spi.settings.EtcdFlags;
@@ -13,6 +14,7 @@ import io.schism.etcd.spi.settings.EtcdSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -22,8 +24,21 @@ import java.util.stream.Stream;
 public final class EtcdUpgradePath {
     private EtcdUpgradePath() {}
 
+    /** Returns why etcd's upgrade guides rule out an upgrade, with the releases to install first. */
+    public static Optional<String> upgradeUnsupportedReason(EtcdVersion from, EtcdVersion to) {
+        return Optional.of(SteppingStones.between(from, to))
+                .filter(first -> !first.isEmpty())
+                .map(first -> "etcd does not support an upgrade from " + from.text() + " to " + to.text()
+                        + "; first install " + String.join(", and then ", first));
+    }
+
+    /** Returns why etcd cannot undo an upgrade. */
+    public static Optional<String> rollbackUnsupportedReason(EtcdVersion from, EtcdVersion to) {
+        return EtcdUpgrades.obstacle(to, from);
+    }
+
     /** Runs both releases, to ask each about the flags. */
-    public static UpgradePath of(SystemOptions older, SystemOptions newer, List<String> deployed) {
+    public static Flags flags(SystemOptions older, SystemOptions newer, List<String> deployed) {
         EtcdRelease from = EtcdRelease.of(older);
         EtcdRelease to = EtcdRelease.of(newer);
         Settings settings = EtcdSettings.of(newer.settings());
@@ -47,15 +62,10 @@ public final class EtcdUpgradePath {
                     .forEach(flag -> rejected.add(new RejectedFlag(
                             release.version().text(), flag.label(), replacement(flag, release.version(), passed))));
         }
-        return new UpgradePath(
-                Map.of(
-                        EtcdSettings.UPGRADE_TO.name(),
-                        to.image().or(newer::program).orElse(to.program())),
-                omitted.isEmpty() ? Map.of() : Map.of(EtcdSettings.OMIT_FLAGS.name(), withGiven(omitted, settings)),
-                EtcdUpgrades.obstacle(from.version(), to.version()),
-                EtcdUpgrades.obstacle(to.version(), from.version()),
+        return new Flags(
                 written.size() + others.size(),
-                rejected);
+                rejected,
+                omitted.isEmpty() ? Map.of() : Map.of(EtcdSettings.OMIT_FLAGS.name(), withGiven(omitted, settings)));
     }
 
     /** Returns the one of the flags that are passed to a version which stands for a rejected one; may be empty. */

@@ -201,16 +201,14 @@ public final class EtcdReleases {
 
     /**
      * Returns the binary to upgrade to. etcd upgrades one minor version at a time, so this is the newest release of the
-     * next minor version, or failing that, of the same one. Releases before 3.5.26 and 3.6.11 only get a patch upgrade,
-     * as etcd's upgrade guides require: a minor upgrade from them resurrects removed members.
+     * next minor version or, if there is none or it needs {@link SteppingStones}, of the same one.
      */
     public Optional<String> upgradeTarget(EtcdVersion old) {
         List<EtcdVersion> newer =
                 all().stream().filter(version -> version.compareTo(old) > 0).toList();
-        boolean minorUpgradeAllowed = Stream.of("3.5.26", "3.6.11")
-                .flatMap(minimum -> EtcdVersion.tryParse(minimum).stream())
-                .noneMatch(minimum -> minimum.minor() == old.minor() && old.compareTo(minimum) < 0);
-        return newest(newer.stream().filter(version -> minorUpgradeAllowed && version.follows(old)))
+        return newest(newer.stream()
+                        .filter(version -> version.follows(old)
+                                && SteppingStones.between(old, version).isEmpty()))
                 .or(() -> newest(newer.stream()
                         .filter(version -> version.major() == old.major() && version.minor() == old.minor())));
     }

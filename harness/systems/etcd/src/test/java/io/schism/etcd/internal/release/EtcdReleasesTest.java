@@ -128,14 +128,14 @@ class EtcdReleasesTest {
     @Test
     void upgradesToTheNewestOfTheNextMinorVersion() {
         assertThat(upgradeTarget("3.4.23")).endsWith("3.5.16/etcd");
-        assertThat(upgradeTarget("3.5.26")).endsWith("3.6.1/etcd");
+        assertThat(upgradeTarget("3.5.32")).endsWith("3.6.1/etcd");
         assertThat(upgradeTarget("3.3.25")).endsWith("3.4.30/etcd");
         assertThat(upgradeTarget("3.6.0")).endsWith("3.6.1/etcd");
         assertThat(upgradeTarget("3.6.1")).isEmpty();
         assertThat(upgradeTarget("3.6.11")).endsWith("3.7.0-rc.10/etcd");
     }
 
-    /** Upgrading to 3.6 from a release before 3.5.26 resurrects removed members. */
+    /** Upgrading to 3.6 from a release before 3.5.32 is not supported. */
     @Test
     void upgradesToPatchReleaseFirstWhenEtcdRequiresIt() {
         assertThat(upgradeTarget("3.5.9")).endsWith("3.5.16/etcd");

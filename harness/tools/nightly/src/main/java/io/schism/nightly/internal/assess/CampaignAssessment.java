@@ -3,6 +3,7 @@ package io.schism.nightly.internal.assess;
 import io.schism.api.spi.verdict.Judge;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
@@ -76,8 +77,43 @@ public final class CampaignAssessment {
         List<Problem> problems = completeness.problems();
         boolean complete = problems.isEmpty();
         var reasons = new Judge.Reasons(
-                summarize(complete), describeSafety(complete), describeLimits(), completeness.describe());
-        this.result = Judge.campaign(findings(), failsOnNewHarm(), problems, scope.tested(), reasons);
+                summarizeUpgrades(complete).orElseGet(() -> summarize(complete)),
+                describeSafety(complete),
+                describeLimits(),
+                completeness.describe());
+        this.result =
+                Judge.campaign(findings(), failsOnNewHarm() || noGo().isPresent(), problems, scope.tested(), reasons);
+    }
+
+    /** Returns why an upgrade is no-go; empty if none is. */
+    public Optional<String> noGo() {
+        return scope.upgrades().stream()
+                .flatMap(answer -> answer.refusal().stream())
+                .findFirst();
+    }
+
+    /** Returns whether nothing keeps the absence of failures from counting. */
+    public boolean isComplete() {
+        return completeness.problems().isEmpty();
+    }
+
+    /** Returns the reason for go or no-go, if that is what the verdict says. */
+    private Optional<String> summarizeUpgrades(boolean complete) {
+        return noGo().or(() -> scope.upgrades().stream()
+                .filter(_ -> rejected().isEmpty() && survey.newHarm().isEmpty())
+                .filter(_ -> scope.upgrades().stream().allMatch(answer -> answer.verdict(complete) == Verdict.VALID))
+                .map(UpgradeAnswer::describePass)
+                .reduce((some, next) -> some + "; " + next)
+                .map(passed -> passed + (survey.hasOld() ? "; the runs also saw " + describeOldFailures() : "")));
+    }
+
+    /** Returns {@code go} or {@code no-go} if the verdict answers whether to upgrade, and otherwise its status. */
+    public String headline() {
+        boolean answers = scope.upgrades().stream()
+                .map(answer -> answer.verdict(isComplete()))
+                .reduce(Verdict::and)
+                .equals(Optional.of(result.verdict()));
+        return answers ? UpgradeAnswer.word(result.verdict()) : result.status();
     }
 
     /** Returns the reason for the verdict, in one line. */
@@ -160,7 +196,7 @@ public final class CampaignAssessment {
         if (!violations.stream().allMatch(FindingCard::accepted)) {
             return counted;
         }
-        return failsOnNewHarm() ? describeNewHarm() : counted + (complete ? "" : " in what was tested");
+        return failsOnNewHarm() ? describeNewHarm() : noGo().orElse(counted + (complete ? "" : " in what was tested"));
     }
 
     private String describeLimits() {

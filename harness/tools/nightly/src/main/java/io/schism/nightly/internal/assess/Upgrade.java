@@ -11,13 +11,13 @@ import java.util.TreeMap;
 /**
  * The upgrade between the two builds of a target, as it was found before any run. Immutable.
  *
- * @param from the older version
- * @param to the newer version
+ * @param from the older version; its image, if the versions are unknown or equal
+ * @param to the same for the newer one
  * @param start the value of {@code --binary} or {@code --image} that selects the older build
  * @param settings what a rehearsal sets, so that the {@code upgrade} fault installs the newer build
  * @param noUpgrade why the versions do not support the upgrade; empty if they do
  * @param noRollback the same for the way back
- * @param flags the number of the user's flags
+ * @param flags the number of the user's flags about which both builds were asked
  */
 public record Upgrade(
         String from,
@@ -34,19 +34,42 @@ public record Upgrade(
         rejected = List.copyOf(rejected);
     }
 
-    /** Returns the flags with which the newer version does not start. */
-    public List<RejectedFlag> rejectedByNewer() {
+    /** Names both builds, as in {@code from 3.5.37 to 3.6.18}. */
+    public String describe() {
+        return "from " + from + " to " + to;
+    }
+
+    /**
+     * Returns what rules the upgrade out before any run, each with its remedy.
+     *
+     * @param deployed whether the flags are those of the user's servers. Otherwise they are mere settings, which Schism
+     *     spells as each version requires.
+     */
+    public List<String> obstacles(boolean deployed) {
+        List<String> blocking = rejectedByNewer().stream()
+                .filter(flag -> flag.replacement().isEmpty() || deployed)
+                .map(flag -> flag.flag() + (flag.replacement().isEmpty() ? "" : " (now " + flag.replacement() + ")"))
+                .toList();
+        List<String> obstacles = new ArrayList<>();
+        if (!noUpgrade.isEmpty()) {
+            obstacles.add(noUpgrade);
+        }
+        if (!blocking.isEmpty()) {
+            obstacles.add(
+                    to + " rejects " + String.join(", ", blocking) + "; change your configuration before you upgrade");
+        }
+        return obstacles;
+    }
+
+    private List<RejectedFlag> rejectedByNewer() {
         return rejected.stream().filter(flag -> flag.version().equals(to)).toList();
     }
 
     /** Says, in one clause for each, which flags are rejected and what the runs do about them. */
     public List<String> describeFlags() {
         List<String> clauses = new ArrayList<>();
-        if (rejectedByNewer().isEmpty()) {
-            clauses.add(
-                    flags == 0
-                            ? "you set no flag that " + to + " could reject"
-                            : to + " accepts your " + Formats.count(flags, "flag"));
+        if (flags > 0 && rejectedByNewer().isEmpty()) {
+            clauses.add(to + " accepts your " + Formats.count(flags, "flag"));
         }
         for (RejectedFlag flag : rejected) {
             clauses.add(flag.version() + " rejects " + flag.flag()

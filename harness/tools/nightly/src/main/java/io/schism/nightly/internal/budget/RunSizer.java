@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.budget;
 
+import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.PlannedRun;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -49,6 +50,10 @@ public final class RunSizer {
      * @param runs the runs of the campaign so far
      */
     public Optional<PlannedRun> fit(PlannedRun planned, List<CampaignRun> runs) {
+        if (planned.rehearsal()) {
+            return Optional.of(hasTimeForRollback(planned, runs) ? planned : planned.withoutRollback())
+                    .filter(_ -> allowsRehearsal(planned, runs));
+        }
         boolean shrinksLong = planned.exploration()
                 && time.perTarget().compareTo(BUDGET_FOR_LONG_SHRINKING) >= 0
                 && CampaignTarget.named(planned.target(), targets)
@@ -58,6 +63,26 @@ public final class RunSizer {
                 .map(sized -> shrinksLong && time.fits(sized.timeLimit().multipliedBy(2))
                         ? sized.withLongShrinking()
                         : sized);
+    }
+
+    /**
+     * A rehearsal takes as long as its cluster needs, which only the last one can tell. One that the answer still lacks
+     * starts whenever budget is left.
+     */
+    private boolean allowsRehearsal(PlannedRun planned, List<CampaignRun> runs) {
+        return plannedOn(planned.target(), runs).reversed().stream()
+                .filter(run -> run.request().faults().equals(planned.faults()) && !run.inconclusive())
+                .findFirst()
+                .map(last -> time.fits(last.duration()))
+                .orElseGet(() -> time.fits(Duration.ZERO) && !time.left().isZero());
+    }
+
+    /** Go needs the rollback only without faults. Those can double the time that the first rehearsal has taken. */
+    private boolean hasTimeForRollback(PlannedRun planned, List<CampaignRun> runs) {
+        return planned.faults().contains(Rehearsal.WITHOUT_FAULTS.id())
+                || plannedOn(planned.target(), runs).stream()
+                        .filter(run -> run.request().faults().contains(Rehearsal.WITHOUT_FAULTS.id()))
+                        .allMatch(quiet -> time.fits(quiet.duration().multipliedBy(2)));
     }
 
     private Optional<PlannedRun> withTimeLimit(PlannedRun planned, List<CampaignRun> runs) {
@@ -95,6 +120,9 @@ public final class RunSizer {
 
     /** Returns whether an inconclusive run can be repeated in full. A shorter retry could pass by testing less. */
     public boolean allowsRetry(PlannedRun attempted, List<CampaignRun> runs) {
+        if (attempted.rehearsal()) {
+            return allowsRehearsal(attempted, runs);
+        }
         return time.fitsWithOverrun(
                 attempted.test().has(TestKey.TIME_LIMIT) ? expectedDuration(attempted, runs) : time.neededForRun());
     }
@@ -139,7 +167,7 @@ public final class RunSizer {
         List<CampaignRun> own = plannedOn(planned.target(), runs);
         return own.stream()
                 .skip(Math.max(0, own.size() - RECENT_RUNS))
-                .filter(run -> run.verdict() != null)
+                .filter(run -> run.verdict() != null && !run.rehearsal())
                 .flatMap(run -> run.request().test().find(TestKey.TIME_LIMIT).map(run.duration()::minus).stream())
                 .max(Duration::compareTo)
                 .map(longest -> Collections.max(List.of(longest, MIN_OVERHEAD)))

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.execute;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.assess.CampaignScope;
@@ -21,6 +22,7 @@ import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.plan.PlanOptions;
 import io.schism.nightly.internal.plan.PlannedRun;
 import io.schism.nightly.internal.plan.Regressions;
+import io.schism.nightly.internal.plan.Rehearsals;
 import io.schism.nightly.internal.plan.ScopeAssembler;
 import io.schism.nightly.internal.plan.Steering;
 import io.schism.nightly.internal.plan.StoredPlan;
@@ -47,7 +49,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
- * detected, comes first. The regression files and the unresolved failures of earlier campaigns follow. Each target then
+ * detected, comes first. The regression files, the rehearsals of upgrades and the unresolved failures of earlier campaigns follow. Each target then
  * gets a search in lock-step, and the combinations of workload and faults that were tested least recently, as adjusted
  * by {@link Steering} and {@link RunSizer}. Part of the budget is reserved for shrinking new failures.
  *
@@ -260,6 +262,7 @@ public final class Campaign {
         if (planOptions.shard() == 1) {
             scope.describeRuledOut().forEach(progress);
         }
+        scope.upgrades().forEach(answer -> answer.obstacles().forEach(reason -> progress.accept("no-go: " + reason)));
         earlier.warnings().forEach(progress);
         triage.beforeComparison(() -> report(inProgressStatus(), true));
         scheduler.adoptOrphans(progress);
@@ -282,13 +285,16 @@ public final class Campaign {
         shrinker.shrinkNewFailures(report);
         // Every shard and every resumed campaign walks through the whole plan, and skips the runs that belong to
         // another shard or are already complete.
-        while (plan.number() < planOptions.maxRuns() && oversizedRuns < MAX_OVERSIZED_RUNS && !time.stopped()) {
+        int lastRun = CampaignSetup.lastRun(matrix, storedPlan, plan, planOptions, time);
+        while (plan.number() < lastRun && oversizedRuns < MAX_OVERSIZED_RUNS && !time.stopped()) {
             PlannedRun planned = plan.next();
             Purpose purpose = new Purpose.Planned(plan.number());
-            if (!planOptions.includes(plan.number()) || completed.contains(purpose)) {
+            if (!planOptions.includes(plan.number())
+                    || completed.contains(purpose)
+                    || Rehearsals.isPointless(planned, campaignDirectory.runs(), gate)) {
                 continue;
             }
-            planned = plan.isRerun()
+            planned = plan.isOpening()
                     ? steering.replaceIfImpossible(planned)
                     : steering.adjust(planned, campaignDirectory.runs());
             boolean shares = scheduler.awaitTurn(purpose, planned);
@@ -313,6 +319,9 @@ public final class Campaign {
                 }
                 report = report(inProgressStatus(), true);
                 disk.enforce();
+                if (plan.number() == plan.openingRuns() && plan.number() < lastRun) {
+                    announcePassedRehearsals(report);
+                }
             }
             if (shrinker.onlyReserveIsLeft() && triage.continueUndecided(gate)) {
                 report = report(inProgressStatus(), true);
@@ -331,7 +340,14 @@ public final class Campaign {
         cleaner.removeLeakedContainers();
         disk.releaseData();
         disk.enforce();
-        return report(missing(), time.stopped());
+        return report(lastRun == 0 ? "" : missing(), time.stopped());
+    }
+
+    /** The verdict may be hours away. */
+    private void announcePassedRehearsals(CampaignReport report) {
+        report.assessed().scope().upgrades().stream()
+                .filter(answer -> answer.verdict(true) == Verdict.VALID)
+                .forEach(answer -> progress.accept("go so far: " + answer.describePass()));
     }
 
     /** Returns the sized run, or the retry that an interruption has left due; empty if it could not finish. */

@@ -14,6 +14,7 @@ import io.schism.nightly.internal.plan.Matrix;
 import io.schism.nightly.internal.plan.MatrixFile;
 import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.Rehearsals;
 import io.schism.nightly.internal.plan.StoredPlan;
 import io.schism.nightly.internal.plan.TargetResolver;
 import io.schism.nightly.internal.store.CampaignContents;
@@ -125,6 +126,18 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, EarlierC
     }
 
     /**
+     * Returns the number of the run with which a plan ends, unless its budget does so first. Whoever gives a few minutes
+     * to the upgrade of a deployment waits for the answer, and gets it as soon as the rehearsals have ended.
+     */
+    static int lastRun(Matrix matrix, StoredPlan stored, CampaignPlan plan, PlanOptions options, TimeBudget time) {
+        return time.isShort(options.shards())
+                        && options.shards() == 1
+                        && Rehearsals.areAllThatIsAsked(matrix, stored.targets())
+                ? Math.min(plan.openingRuns(), options.maxRuns())
+                : options.maxRuns();
+    }
+
+    /**
      * Describes what a campaign with these arguments would run. Writes nothing, executes no program that the matrix
      * names, and contacts none of its hosts.
      *
@@ -148,8 +161,9 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, EarlierC
                 TargetResolver::preview,
                 EarlierCampaigns::previewBefore,
                 progress);
-        RunSizer sizer = new RunSizer(setup.timeBudget(budget, System::nanoTime, startNanos), setup.plan.targets());
-        long runs = sizer.estimateRuns(setup.directory.runs());
-        return new CampaignPlan(plugins, setup.plan).lines(Math.min(runs, planOptions.maxRuns()));
+        TimeBudget time = setup.timeBudget(budget, System::nanoTime, startNanos);
+        long runs = new RunSizer(time, setup.plan.targets()).estimateRuns(setup.directory.runs());
+        CampaignPlan plan = new CampaignPlan(plugins, setup.plan);
+        return plan.lines(Math.min(runs, lastRun(setup.matrix, setup.plan, plan, planOptions, time)));
     }
 }

@@ -6,6 +6,7 @@ import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.plan.PlannedRun;
 import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
@@ -23,7 +24,6 @@ import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
-import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestSpec;
@@ -110,9 +110,11 @@ record FinishedRun(
                 found -> builds.reference().requireDigest(found.reference().sha256()));
         Map<String, Double> metrics =
                 new HashMap<>(CampaignMetrics.of(result.map(Observed::checks).orElse(null)));
-        if (planned.rehearsal()) {
+        Upgrade upgrade = builds.upgrade();
+        if (planned.rehearsal() && upgrade != null) {
             stored.ifPresent(run -> metrics.putAll(Rollouts.metrics(
-                    run.readInfo().map(RunInfo::softwareVersion).orElse(""),
+                    upgrade.from(),
+                    upgrade.to(),
                     run.readFaults(),
                     AvailabilityMetrics.in(result.map(Observed::checks).orElse(null)))));
         }

@@ -37,7 +37,7 @@ public record SummaryFile(
     public record Change(
             String target, long episodes, List<String> newFailures, boolean conclusive, StoredChange report) {}
 
-    /** The answer about the upgrade of one target. Each outcome is held, failed, unknown or unsupported. */
+    /** The answer about the upgrade of one target. It is go, no-go or unknown, and each outcome is held, failed, unknown or unsupported. */
     public record Upgrade(
             String target,
             String from,
@@ -50,7 +50,11 @@ public record SummaryFile(
             List<String> failures,
             List<TargetLine.RejectedFlag> rejectedFlags,
             List<String> bugsGone,
-            List<String> bugsCome) {}
+            List<String> bugsCome,
+            @Omissible String answer,
+            @Omissible String noGo,
+            @Omissible @Nullable Double outageWithoutFaultsMs,
+            @Omissible List<String> notRehearsed) {}
 
     /** The failures with one id on one target. */
     public record Failure(

@@ -2,8 +2,9 @@ package io.schism.nightly.internal.plan;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.UpgradePaths;
-import io.schism.api.spi.system.UpgradePaths.RejectedFlag;
-import io.schism.api.spi.system.UpgradePaths.UpgradePath;
+import io.schism.api.spi.system.UpgradePaths.Flags;
+import io.schism.api.spi.system.Upgrades;
+import io.schism.api.system.Database;
 import io.schism.api.system.SystemOptions;
 import io.schism.base.spi.text.VersionOrder;
 import io.schism.checkers.UsageException;
@@ -14,7 +15,9 @@ import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.nightly.internal.plan.PinnedBuilds.Build;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,6 +28,8 @@ import java.util.function.Function;
  * @param test the keys of the target, with which both builds start. Of two images, it tests the newer.
  */
 record BuildPair(TestSpec test, PinnedBuilds builds) {
+    private static final Duration PULL_TIMEOUT = Duration.ofSeconds(20);
+
     /**
      * Runs both builds of a target. Returns empty if {@link PinnedBuilds} says all: the user has named no reference, or
      * a program is compared with its own version or release.
@@ -32,6 +37,9 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
      * @throws UsageException if the reference cannot be used
      */
     static Optional<BuildPair> of(Plugins plugins, TestSpec target, Consumer<String> progress) {
+        if (target.has(TestKey.COMPOSE)) {
+            return reference(target).map(against -> ofCompose(plugins, target, against, progress));
+        }
         if (!target.has(TestKey.FROM)) {
             return of(plugins, target, List.of(), progress);
         }
@@ -54,29 +62,95 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
         }
     }
 
+    private static Optional<String> reference(TestSpec target) {
+        return target.find(TestKey.AGAINST).filter(against -> !against.equals(PinnedBuilds.NO_REFERENCE));
+    }
+
+    /** Returns the builds of a target as its keys suggest them, without running either; empty if it has no upgrade. */
+    static Optional<PinnedBuilds> assumed(TestSpec target, Consumer<String> progress) {
+        boolean ofFile = !target.has(buildKey(target)) && (target.has(TestKey.COMPOSE) || target.has(TestKey.FROM));
+        String tested = target.find(buildKey(target)).orElse(ofFile ? "the file's build" : "the default build");
+        return reference(target).filter(against -> !against.equals(tested)).map(against -> {
+            progress.accept("--list runs neither build, so it assumes that an upgrade leads from one to the other");
+            return PinnedBuilds.assumed(
+                    ofFile || (VersionOrder.isOlder(tested, against) && VersionOrder.isNumbered(against))
+                            ? new Upgrade(tested, against, "", Map.of(), "", "", 0, List.of())
+                            : new Upgrade(against, tested, "", Map.of(), "", "", 0, List.of()));
+        });
+    }
+
+    /** The file's image runs today. Its members show by themselves which of their flags the next one rejects. */
+    private static BuildPair ofCompose(Plugins plugins, TestSpec target, String against, Consumer<String> progress) {
+        TestSpec kept = target.withDefault(TestKey.KEEP_SETTINGS, true);
+        Function<TestSpec, String> versionOf = test -> versionInImage(plugins, test, progress);
+        BuildPair pair = target.has(TestKey.IMAGE)
+                ? ofImages(kept, against, versionOf)
+                : ofImages(
+                        kept, against, options(plugins, kept, progress).image().orElseThrow(), versionOf);
+        return pair.builds.identical() ? pair : pair.withUpgrade(plugins, Flags.NONE, progress);
+    }
+
     private static Optional<BuildPair> of(
             Plugins plugins, TestSpec target, List<String> deployed, Consumer<String> progress) {
-        if (!(plugins.system(target.get(TestKey.SYSTEM)) instanceof UpgradePaths system)
-                || target.has(TestKey.COMPOSE)) {
-            return Optional.empty();
+        return reference(target)
+                .flatMap(against -> target.has(TestKey.IMAGE)
+                        ? Optional.of(ofImages(target, against, test -> versionInImage(plugins, test, progress)))
+                        : Optional.of(new BuildPair(target, PinnedBuilds.of(plugins, target)))
+                                .filter(programs -> !programs.builds.released() && programs.hasTwoVersions())
+                                .filter(programs -> programs.canInstall(plugins, progress)))
+                .map(pair -> pair.withSettingsOfFile(plugins, progress))
+                .map(pair -> pair.hasTwoVersions() || pair.hasUnversionedImages()
+                        ? pair.withUpgrade(
+                                plugins,
+                                paths(plugins, target)
+                                        .flags(
+                                                options(plugins, pair.older(), progress),
+                                                options(plugins, pair.newer(), progress),
+                                                deployed),
+                                progress)
+                        : pair);
+    }
+
+    /** Any system can change its image, but only some their binary. */
+    private boolean canInstall(Plugins plugins, Consumer<String> progress) {
+        boolean can = localSystem(plugins, test) instanceof Upgrades;
+        if (!can) {
+            progress.accept("the upgrade is not rehearsed, because " + test.get(TestKey.SYSTEM)
+                    + " can change only its image; use --compose with --against IMAGE");
         }
-        Function<TestSpec, SystemOptions> options = test -> RunConfiguration.builder()
+        return can;
+    }
+
+    private static Database localSystem(Plugins plugins, TestSpec test) {
+        return plugins.system(test.get(TestKey.SYSTEM))
+                .create(SystemOptions.local(Map.of(), test.find(TestKey.BINARY)));
+    }
+
+    private static UpgradePaths paths(Plugins plugins, TestSpec target) {
+        return UpgradePaths.of(plugins.system(target.get(TestKey.SYSTEM)));
+    }
+
+    private static SystemOptions options(Plugins plugins, TestSpec test, Consumer<String> progress) {
+        return RunConfiguration.builder()
                 .plugins(plugins)
                 .with(test.without(TestKey.FROM).only(key -> key.section() == TestKey.Section.CLUSTER))
                 .build()
                 .systemOptions(false, progress);
-        return target.find(TestKey.AGAINST)
-                .filter(against -> !against.equals(PinnedBuilds.NO_REFERENCE))
-                .flatMap(against -> target.has(TestKey.IMAGE)
-                        ? Optional.of(ofImages(target, against, test -> system.versionOf(options.apply(test))))
-                        : Optional.of(new BuildPair(target, PinnedBuilds.of(plugins, target)))
-                                .filter(programs -> !programs.builds.released() && programs.hasTwoVersions()))
-                .map(pair -> pair.withSettingsOfFile(plugins, progress))
-                .map(pair -> pair.hasTwoVersions()
-                        ? pair.withUpgrade(
-                                system.upgradePath(options.apply(pair.older()), options.apply(pair.newer()), deployed),
-                                progress)
-                        : pair);
+    }
+
+    /**
+     * Returns an empty text if the system cannot tell.
+     *
+     * @throws EnvironmentException if there is no such image
+     */
+    private static String versionInImage(Plugins plugins, TestSpec test, Consumer<String> progress) {
+        SystemOptions options = options(plugins, test, progress);
+        options.containers()
+                .flatMap(engine -> engine.pullIfMissing(test.get(TestKey.IMAGE), PULL_TIMEOUT))
+                .ifPresent(reason -> {
+                    throw new EnvironmentException("cannot pull " + test.get(TestKey.IMAGE) + " (" + reason + ")");
+                });
+        return paths(plugins, test).versionInImage(options).orElse("");
     }
 
     /** Reads the user's file for the older build, if that accepts it, since the newer may reject some of its flags. */
@@ -120,66 +194,63 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
 
     /** A file names the image that runs today, so {@code --against} may well name the next one. */
     static BuildPair ofImages(TestSpec target, String against, Function<TestSpec, String> versionOf) {
-        String image = target.get(TestKey.IMAGE);
-        Build tested = build(target, image, versionOf);
-        Build reference;
-        try {
-            reference = build(target, against, versionOf);
-        } catch (EnvironmentException e) {
-            throw new UsageException(
-                    "--against (" + against + ") must be an image, as " + image + " is: " + e.getMessage(), e);
-        }
-        return VersionOrder.isOlder(tested.version(), reference.version())
+        return ofImages(target, target.get(TestKey.IMAGE), against, versionOf);
+    }
+
+    /** Takes two images in the order of their versions or, if those do not tell, as they are given. */
+    private static BuildPair ofImages(
+            TestSpec target, String next, String today, Function<TestSpec, String> versionOf) {
+        Build ofNext = build(target, next, versionOf);
+        Build ofToday = build(target, today, versionOf);
+        return VersionOrder.isOlder(ofNext.version(), ofToday.version())
                 ? new BuildPair(
-                        target.with(TestKey.IMAGE, against).with(TestKey.AGAINST, image),
-                        new PinnedBuilds(reference, tested, image, false, false, ""))
-                : new BuildPair(target, new PinnedBuilds(tested, reference, against, false, image.equals(against), ""));
+                        target.with(TestKey.IMAGE, today).with(TestKey.AGAINST, next),
+                        new PinnedBuilds(ofToday, ofNext, next, false, false, ""))
+                : new BuildPair(
+                        target.with(TestKey.IMAGE, next).with(TestKey.AGAINST, today),
+                        new PinnedBuilds(ofNext, ofToday, today, false, next.equals(today), ""));
     }
 
     private static Build build(TestSpec target, String image, Function<TestSpec, String> versionOf) {
-        String version = versionOf.apply(target.with(TestKey.IMAGE, image));
-        return new Build(target.get(TestKey.SYSTEM) + " " + version + " (" + image + ")", version, "");
+        try {
+            String version = versionOf.apply(target.with(TestKey.IMAGE, image));
+            return new Build((target.get(TestKey.SYSTEM) + " " + version).strip() + " (" + image + ")", version, "");
+        } catch (EnvironmentException e) {
+            if (!target.find(TestKey.AGAINST).equals(Optional.of(image))) {
+                throw e;
+            }
+            throw new UsageException(
+                    "--against (" + image + ") must be an image, as the tested build is: " + e.getMessage(), e);
+        }
     }
 
     private boolean hasTwoVersions() {
         return !builds.tested().version().equals(builds.reference().version());
     }
 
-    private BuildPair withUpgrade(UpgradePath path, Consumer<String> progress) {
-        Upgrade upgrade = new Upgrade(
-                (testsOlder() ? builds.tested() : builds.reference()).version(),
-                (testsOlder() ? builds.reference() : builds.tested()).version(),
-                older().find(buildKey(test)).orElse(""),
-                path.settings(),
-                path.upgradeUnsupportedReason().orElse(""),
-                path.rollbackUnsupportedReason().orElse(""),
-                path.flags(),
-                path.rejected());
-        upgrade.describeFlags().forEach(clause -> progress.accept("flags: " + clause));
-        return new BuildPair(
-                test.withSettings(path.omissions()),
-                new PinnedBuilds(
-                        builds.tested(),
-                        builds.reference(),
-                        builds.against(),
-                        false,
-                        false,
-                        problem(upgrade),
-                        upgrade));
+    private boolean hasUnversionedImages() {
+        return test.has(TestKey.IMAGE) && builds.tested().version().isEmpty() && !builds.identical();
     }
 
-    /**
-     * Says why the runs cannot vouch for the user's cluster. Another spelling is no problem in a mere setting, which
-     * Schism translates by design.
-     */
-    private String problem(Upgrade upgrade) {
-        List<String> flags = upgrade.rejectedByNewer().stream()
-                .filter(flag -> flag.replacement().isEmpty() || test.get(TestKey.KEEP_SETTINGS))
-                .map(RejectedFlag::flag)
-                .toList();
-        return flags.isEmpty()
-                ? ""
-                : test.get(TestKey.SYSTEM) + " " + upgrade.to() + " rejects " + String.join(", ", flags)
-                        + "; change your configuration before you upgrade";
+    private BuildPair withUpgrade(Plugins plugins, Flags flags, Consumer<String> progress) {
+        String start = older().find(buildKey(test)).orElse("");
+        String from = (testsOlder() ? builds.tested() : builds.reference()).version();
+        String to = (testsOlder() ? builds.reference() : builds.tested()).version();
+        String next = newer().find(buildKey(test))
+                .orElseGet(() -> localSystem(plugins, newer()).description().getOrDefault("binary", to));
+        UpgradePaths paths = paths(plugins, test);
+        Upgrade upgrade = new Upgrade(
+                hasTwoVersions() ? from : start,
+                hasTwoVersions() ? to : next,
+                start,
+                Map.of(Upgrades.TO, next),
+                paths.upgradeUnsupportedReason(from, to).orElse(""),
+                paths.rollbackUnsupportedReason(from, to).orElse(""),
+                flags.asked(),
+                flags.rejected());
+        upgrade.describeFlags().forEach(clause -> progress.accept("flags: " + clause));
+        return new BuildPair(
+                test.withSettings(flags.omissions()),
+                new PinnedBuilds(builds.tested(), builds.reference(), builds.against(), false, false, "", upgrade));
     }
 }

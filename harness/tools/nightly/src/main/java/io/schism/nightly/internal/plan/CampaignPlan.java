@@ -8,7 +8,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The sequence of runs in a campaign: unresolved failures of earlier campaigns, then the choices of {@link RunChooser}.
+ * The sequence of runs in a campaign: its first {@link Rehearsals}, the unresolved failures of earlier campaigns, and
+ * then the choices of {@link RunChooser}.
  * Deterministic for the same {@link StoredPlan}. Not thread-safe.
  */
 public final class CampaignPlan {
@@ -16,15 +17,21 @@ public final class CampaignPlan {
 
     private final List<CampaignTarget> targets;
     private final RunChooser chooser;
-    private final Deque<PlannedRun> reruns = new ArrayDeque<>();
-    private final int rerunCount;
+    private final Deque<PlannedRun> opening = new ArrayDeque<>();
+    private final int openingRuns;
     private int number;
 
     public CampaignPlan(Plugins plugins, StoredPlan stored) {
         this.targets = stored.targets().stream().filter(CampaignTarget::usable).toList();
         this.chooser = new RunChooser(plugins, targets, stored.seed(), stored.history());
-        stored.reruns().forEach(rerun -> rerun.plan(plugins, targets).ifPresent(reruns::add));
-        this.rerunCount = reruns.size();
+        opening.addAll(Rehearsals.opening(plugins, targets, stored.seed()));
+        stored.reruns().forEach(rerun -> rerun.plan(plugins, targets).ifPresent(opening::add));
+        this.openingRuns = opening.size();
+    }
+
+    /** Returns the number of the rehearsals and the repeated failures with which it opens. */
+    public int openingRuns() {
+        return openingRuns;
     }
 
     /** Returns the number of the run that {@link #next} returned last, or 0 before the first call. */
@@ -32,14 +39,14 @@ public final class CampaignPlan {
         return number;
     }
 
-    /** Returns whether the run that {@link #next} returned last repeats a failure of an earlier campaign. */
-    public boolean isRerun() {
-        return number <= rerunCount;
+    /** Returns whether the run that {@link #next} returned last is one of the {@link #openingRuns}. */
+    public boolean isOpening() {
+        return number <= openingRuns;
     }
 
     public PlannedRun next() {
         number++;
-        return reruns.isEmpty() ? chooser.next() : reruns.remove();
+        return opening.isEmpty() ? chooser.next() : opening.remove();
     }
 
     /** Describes the targets and the first planned runs. Advances the plan past the listed runs. */

@@ -8,9 +8,11 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.ListedBug;
+import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.nightly.internal.format.EarlyTargets;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -160,6 +162,10 @@ public record CampaignTarget(
         lines.add(name + ": " + String.join(" ", options.arguments()));
         lines.add("  workloads  " + String.join(", ", workloads));
         lines.add("  faults     " + describeFaults());
+        Upgrade upgrade = builds.upgrade();
+        if (upgrade != null) {
+            lines.add("  upgrade    " + upgrade.describe() + ": rehearsed first, without and then under faults");
+        }
         if (explores()) {
             lines.add(
                     "  explore    the first and then every fifth run, if the machine and the settings allow lock-step");
@@ -360,7 +366,7 @@ public record CampaignTarget(
 
     /** Returns whether a run can use this value of {@code --faults}. */
     boolean offers(List<String> labels) {
-        if (labels.equals(List.of(CampaignRun.REHEARSAL))) {
+        if (labels.size() == 1 && Rehearsal.among(labels).isPresent()) {
             return builds.rehearses();
         }
         if (labels.equals(List.of(Scenarios.ID))) {

@@ -1,7 +1,6 @@
 package io.schism.nightly.internal.plan;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.system.UpgradePaths;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.base.InputException;
@@ -29,25 +28,11 @@ final class FromTarget {
         this.matrix = matrix;
         this.plugins = matrix.plugins();
         TestSpec given = matrix.targets().get(index).test();
-        if (given.has(TestKey.COMPOSE)) {
-            given = given.without(TestKey.COMPOSE, TestKey.COMPOSE_NODES)
-                    .with(TestKey.FROM, given.get(TestKey.COMPOSE));
-        }
         // The usual name lists every setting.
         TestSpec test = given.withDefault(
                 TestKey.TARGET_NAME,
                 String.valueOf(Path.of(given.get(TestKey.FROM)).getFileName()));
         this.written = matrix.file().states(index, TestKey.ENV) ? test : test.without(TestKey.ENV);
-    }
-
-    /** Returns whether a target compares two images, which a Compose file can do only as the file of {@code from}. */
-    static boolean standsInForCompose(TestSpec target, Plugins plugins) {
-        return target.has(TestKey.COMPOSE)
-                && !target.has(TestKey.FROM)
-                && target.find(TestKey.AGAINST)
-                        .filter(against -> !against.equals(PinnedBuilds.NO_REFERENCE))
-                        .isPresent()
-                && plugins.system(target.get(TestKey.SYSTEM)) instanceof UpgradePaths;
     }
 
     /** Returns the keys of the target. The file decides its environment, unless the user has. */

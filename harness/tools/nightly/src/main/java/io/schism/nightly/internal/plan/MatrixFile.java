@@ -169,9 +169,8 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
                             .error("target-name (" + name
                                     + ") must be letters, digits, dots and dashes, such as our-fork");
                 });
-        if (test.has(TestKey.COMPOSE) && (test.has(TestKey.IMAGE) || test.has(TestKey.NODES))) {
-            throw source(target, TestKey.COMPOSE)
-                    .error("compose defines the nodes and their images; remove image and nodes");
+        if (test.has(TestKey.COMPOSE) && test.has(TestKey.NODES)) {
+            throw source(target, TestKey.COMPOSE).error("compose defines the nodes; remove nodes");
         }
         Map<String, String> settings = new TreeMap<>(test.get(TestKey.SET));
         test.find(TestKey.CLIENT).ifPresent(client -> settings.put(ClientProgramProvider.SETTING, client));

@@ -103,10 +103,6 @@ public record PinnedBuilds(
         Optional<String> named = target.find(TestKey.AGAINST);
         boolean declined = named.equals(Optional.of(NO_REFERENCE));
         if (target.has(TestKey.COMPOSE) || target.has(TestKey.IMAGE)) {
-            if (named.isPresent() && !declined) {
-                throw new UsageException(
-                        "--against cannot compare images of " + target.get(TestKey.SYSTEM) + "; remove it");
-            }
             return UNKNOWN;
         }
         DatabaseProvider system = plugins.system(target.get(TestKey.SYSTEM));
@@ -198,7 +194,17 @@ public record PinnedBuilds(
 
     /** Returns the build on which a rehearsal starts. */
     public Build older() {
-        return upgrade != null && upgrade.from().equals(tested.version) ? tested : reference;
+        return testsNewer() ? reference : tested;
+    }
+
+    /** Returns whether an upgrade leads from the reference to the tested build. */
+    boolean testsNewer() {
+        return upgrade != null && upgrade.start().equals(against);
+    }
+
+    /** Returns the builds that {@code --list} assumes, which runs neither of them. */
+    static PinnedBuilds assumed(Upgrade upgrade) {
+        return new PinnedBuilds(Build.UNKNOWN, Build.UNKNOWN, "", false, false, "", upgrade);
     }
 
     public boolean hasReference() {
@@ -207,6 +213,6 @@ public record PinnedBuilds(
 
     /** Returns whether the builds are known, and are not the same as the others. */
     boolean differFrom(PinnedBuilds others) {
-        return !equals(UNKNOWN) && !others.equals(UNKNOWN) && !equals(others);
+        return !tested.equals(Build.UNKNOWN) && !others.tested.equals(Build.UNKNOWN) && !equals(others);
     }
 }

@@ -4,6 +4,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.nightly.internal.process.SharingRules;
@@ -41,8 +42,13 @@ public record PlannedRun(
     static final List<String> SNAPSHOT_FAULTS = List.of("partition@one");
 
     private static final Duration SNAPSHOT_TIME_LIMIT = Duration.ofSeconds(42);
-    private static final Duration REHEARSAL_TIME_LIMIT = Duration.ofSeconds(60);
     private static final Duration RANDOM_FAULT_INTERVAL = Duration.ofSeconds(2);
+
+    /** Only a bound: a rehearsal ends with its rollback, or with the campaign. */
+    private static final Duration REHEARSAL_TIME_LIMIT = Duration.ofMinutes(30);
+
+    /** A restarted member must catch up before the next one stops, which it cannot on a saturated machine. */
+    private static final double REHEARSAL_RATE = 50;
 
     /** The time limit of a run with random faults, which is the shortest kind. */
     public static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
@@ -97,8 +103,9 @@ public record PlannedRun(
         if (CampaignRun.isExploration(workload, faults)) {
             return exploring(target, seed);
         }
-        if (faults.contains(CampaignRun.REHEARSAL)) {
-            return rehearsing(plugins, target, workload, seed);
+        Optional<Rehearsal> rehearsal = Rehearsal.among(faults);
+        if (rehearsal.isPresent()) {
+            return rehearsing(plugins, target, rehearsal.get(), workload, seed);
         }
         TestSpec test = target.options()
                 .without(TestKey.AGAINST)
@@ -194,22 +201,30 @@ public record PlannedRun(
     }
 
     /** Returns a run that starts on the older build of a target, with the user's settings, and changes back and forth. */
-    static PlannedRun rehearsing(Plugins plugins, CampaignTarget target, String workload, long seed) {
+    static PlannedRun rehearsing(Plugins plugins, CampaignTarget target, Rehearsal kind, String workload, long seed) {
         Upgrade upgrade = Objects.requireNonNull(target.builds().upgrade());
         TestKey<String> build = BuildPair.buildKey(target.options());
+        double usualRate = plugins.workload(workload).defaultRate();
         TestSpec test = target.options()
+                .withDefault(TestKey.RATE, usualRate == 0 ? REHEARSAL_RATE : Math.min(usualRate, REHEARSAL_RATE))
                 .without(TestKey.AGAINST, build)
                 .withOptional(build, Optional.of(upgrade.start()).filter(name -> !name.isEmpty()))
                 .withSettings(upgrade.settings())
                 .with(TestKey.WORKLOAD, workload)
-                .withPlan(new FaultPlan.Reference(TestSpec.BUILTIN + CampaignRun.REHEARSAL))
+                .withPlan(new FaultPlan.Reference(
+                        TestSpec.BUILTIN + kind.plan(upgrade.noRollback().isEmpty())))
                 .with(TestKey.TIME_LIMIT, REHEARSAL_TIME_LIMIT)
                 .with(TestKey.SEED, seed);
         if (defaultNodeCount(plugins, target, workload) > FEW_NODES) {
             test = test.with(TestKey.NODES, FEW_NODES);
         }
-        return new PlannedRun(
-                target.name(), workload, List.of(CampaignRun.REHEARSAL), List.of(CampaignRun.TEST), test, false);
+        return new PlannedRun(target.name(), workload, List.of(kind.id()), List.of(CampaignRun.TEST), test, false);
+    }
+
+    /** Returns this rehearsal without its way back. */
+    public PlannedRun withoutRollback() {
+        String plan = Rehearsal.among(faults).orElseThrow().plan(false);
+        return withTest(test.withPlan(new FaultPlan.Reference(TestSpec.BUILTIN + plan)));
     }
 
     /** Returns the replay of a regression file on a target. */
@@ -235,7 +250,7 @@ public record PlannedRun(
 
     /** See {@link CampaignRun#rehearsal}. */
     public boolean rehearsal() {
-        return faults.contains(CampaignRun.REHEARSAL);
+        return Rehearsal.among(faults).isPresent();
     }
 
     public boolean exploration() {
@@ -257,16 +272,19 @@ public record PlannedRun(
         return new PlannedRun(target, workload, faults, longer, test, extensible);
     }
 
-    /** Returns whether it may share the machine, given the runs so far. The first search of a target gets all cores. */
+    /** Returns whether it may share the machine, given the runs so far. The first search of a target gets all cores, and so does a rehearsal, which measures an outage. */
     public boolean allowsNeighbors(Plugins plugins, List<CampaignRun> runs) {
         return exploration()
                 ? runs.stream()
                         .anyMatch(run -> run.exploration() && run.target().equals(target))
-                : SharingRules.allowsNeighbors(plugins, test);
+                : !rehearsal() && SharingRules.allowsNeighbors(plugins, test);
     }
 
-    /** Returns the progress line that precedes a search, which can be silent for minutes. */
+    /** Returns the progress line that precedes a search or a rehearsal, which can be silent for minutes. */
     public Optional<String> announcement() {
+        if (rehearsal()) {
+            return Rehearsal.among(faults).map(kind -> "rehearsing the upgrade of " + target + " " + kind.condition());
+        }
         return exploration()
                 ? Optional.of("searching " + target + " for " + timeLimit().toSeconds() + " s")
                 : Optional.empty();
@@ -317,7 +335,9 @@ public record PlannedRun(
         for (CampaignRun run : runs) {
             double median =
                     run.execution().metrics().getOrDefault(CampaignMetrics.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
-            if (run.target().equals(target) && run.request().test().has(TestKey.RATE)) {
+            if (run.target().equals(target)
+                    && !run.rehearsal()
+                    && run.request().test().has(TestKey.RATE)) {
                 rate *= median < LOW_LATENCY_MS ? 1.3 : median > HIGH_LATENCY_MS ? 0.6 : 1;
                 rate = Math.max(LOWEST_RATE, Math.min(HIGHEST_RATE, rate));
             }

@@ -9,6 +9,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.IndexedRun;
 import io.schism.results.spi.spec.TestKey;
@@ -46,7 +47,7 @@ final class RunChooser {
 
     /** A target that is explored has one exploration for this many other runs, which is about a fifth of its time. */
     private static final int EXPLORE_PERIOD = 4;
-    /** A target with an upgrade starts with a rehearsal, and has another after this many other real-time runs. */
+    /** A target with an upgrade has a further rehearsal after this many other real-time runs. */
     private static final int REHEARSAL_PERIOD = 3;
 
     /**
@@ -163,15 +164,15 @@ final class RunChooser {
         CampaignTarget target = targets.stream()
                 .min(Comparator.comparingDouble(this::weightedRuns))
                 .orElseThrow();
-        long rehearsed = rehearsals.getOrDefault(target.name(), 0L);
-        if (target.builds().rehearses()
-                && rehearsed * REHEARSAL_PERIOD <= campaignRuns.getOrDefault(target.name(), 0L)) {
-            rehearsals.put(target.name(), rehearsed + 1);
-            List<String> workloads = Stream.concat(general(target).stream(), target.workloads().stream())
-                    .distinct()
-                    .toList();
+        long next = rehearsals.getOrDefault(target.name(), 0L) + 1;
+        if (target.builds().rehearses() && next * REHEARSAL_PERIOD <= campaignRuns.getOrDefault(target.name(), 0L)) {
+            rehearsals.put(target.name(), next);
             return PlannedRun.rehearsing(
-                    plugins, target, workloads.get((int) (rehearsed % workloads.size())), random.nextInt(1_000_000));
+                    plugins,
+                    target,
+                    Rehearsal.UNDER_FAULTS,
+                    Rehearsals.workload(target, next),
+                    random.nextInt(1_000_000));
         }
         int previousRuns = runs.getOrDefault(target.name(), 0L).intValue();
         List<String> general = general(target);

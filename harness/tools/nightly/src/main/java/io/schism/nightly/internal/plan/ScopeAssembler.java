@@ -55,9 +55,7 @@ public final class ScopeAssembler {
                 .flatMap(target -> matrix.requirements().unmet(matrix.plugins(), target, runs).stream())
                 .toList();
         List<UpgradeAnswer> upgrades = usable.stream()
-                .flatMap(target -> Stream.ofNullable(target.builds().upgrade())
-                        .map(upgrade -> UpgradeAnswer.of(
-                                target.name(), upgrade, runs, gate, target.bugsOfAnyVersion(matrix.plugins()))))
+                .flatMap(target -> Rehearsals.answer(matrix.plugins(), target, runs, gate).stream())
                 .toList();
         if (!isShard) {
             scope = scope.plus(new Scope(

@@ -106,7 +106,12 @@ public final class TargetResolver {
             } catch (EnvironmentException | InputException e) {
                 throw matrix.file().invalid(i, TestKey.ENV, String.valueOf(e.getMessage()));
             }
-            if (targets.stream().anyMatch(other -> other.name().equals(target.name()))) {
+            if (!trusted) {
+                target = BuildPair.assumed(entry.test(), progress)
+                        .map(target::with)
+                        .orElse(target);
+            }
+            if (targets.stream().map(CampaignTarget::name).anyMatch(target.name()::equals)) {
                 throw matrix.file()
                         .invalid(
                                 i,
@@ -194,11 +199,7 @@ public final class TargetResolver {
 
     private CampaignTarget probedWithReference(int index) {
         Entry entry = matrix.targets().get(index);
-        if (FromTarget.standsInForCompose(entry.test(), matrix.plugins())) {
-            progress.accept("--against changes the image, so " + entry.test().get(TestKey.COMPOSE)
-                    + " is read as with --from: the runs have its image and settings, but not its other services,"
-                    + " certificates or users");
-        } else if (!entry.test().has(TestKey.FROM)) {
+        if (!entry.test().has(TestKey.FROM)) {
             return probedWithReference(entry.test(), () -> entry.test(), entry);
         }
         FromTarget file = new FromTarget(matrix, index);

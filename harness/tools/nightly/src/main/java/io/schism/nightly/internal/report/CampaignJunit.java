@@ -69,6 +69,9 @@ final class CampaignJunit {
         if (campaign.assessed().gate().failsOnNewHarm()) {
             cases.add(newHarm());
         }
+        if (!campaign.assessed().scope().upgrades().isEmpty()) {
+            cases.add(whole("nothing rules out the upgrade", campaign.assessed().noGo(), CaseStatus.FAILURE));
+        }
         List<CampaignRun> failedCanaries = campaign.assessed().kinds().stream()
                 .map(FindingCard::representative)
                 .filter(CampaignRun::canary)

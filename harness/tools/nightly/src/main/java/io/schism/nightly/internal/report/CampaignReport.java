@@ -109,8 +109,14 @@ public final class CampaignReport {
     /** Returns the first facts of every output, with the largest gaps. The overview has more of them. */
     Opening opening() {
         Opening whole = Opening.of(result());
+        String headline = assessed.headline();
         return new Opening(
-                whole.title(), whole.verdict(), whole.color(), whole.reason(), whole.finding(), gaps(OPENING_GAPS));
+                headline.equals(status()) ? whole.title() : headline.toUpperCase(Locale.ROOT),
+                whole.verdict(),
+                whole.color(),
+                whole.reason(),
+                whole.finding(),
+                gaps(OPENING_GAPS));
     }
 
     private List<String> gaps(int most) {
@@ -240,7 +246,7 @@ public final class CampaignReport {
 
     /** Returns {@code campaign.html}, a self-contained page. */
     public String html() {
-        return Page.withSections("Nightly campaign " + assessed.name() + ": " + status(), "campaign", this);
+        return Page.withSections("Nightly campaign " + assessed.name() + ": " + assessed.headline(), "campaign", this);
     }
 
     /** Returns the head of the page. It is never green above a row with harm that a run saw, even an earlier one. */

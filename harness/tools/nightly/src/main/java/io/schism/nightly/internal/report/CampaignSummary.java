@@ -59,7 +59,7 @@ final class CampaignSummary {
                 map(scope.leftOut(), it -> new SummaryFile.LeftOut(it.target(), it.faults(), it.reason())),
                 scope.lostNodes(),
                 map(scope.tested().items(), CampaignSummary::stored),
-                map(scope.upgrades(), CampaignSummary::stored));
+                map(scope.upgrades(), answer -> stored(answer, assessed.isComplete())));
         return Json.indented(SummaryFile.FORMAT.write(summary)) + "\n";
     }
 
@@ -111,7 +111,7 @@ final class CampaignSummary {
                 example.command());
     }
 
-    private static SummaryFile.Upgrade stored(UpgradeAnswer answer) {
+    private static SummaryFile.Upgrade stored(UpgradeAnswer answer, boolean complete) {
         return new SummaryFile.Upgrade(
                 answer.target(),
                 answer.upgrade().from(),
@@ -120,13 +120,17 @@ final class CampaignSummary {
                 answer.rollbackOutcome().name().toLowerCase(Locale.ROOT),
                 answer.upgrades(),
                 answer.rollbacks(),
-                answer.outageMs(),
+                answer.longestOutageMs().orElse(null),
                 answer.failures(),
                 answer.upgrade().rejected().stream()
                         .map(flag -> new TargetLine.RejectedFlag(flag.version(), flag.flag(), flag.replacement()))
                         .toList(),
                 answer.gone().stream().map(KnownBug::id).toList(),
-                answer.come().stream().map(KnownBug::id).toList());
+                answer.come().stream().map(KnownBug::id).toList(),
+                UpgradeAnswer.word(answer.verdict(complete)),
+                answer.refusal().orElse(""),
+                answer.quiet().outageMs().orElse(null),
+                answer.notRehearsed());
     }
 
     private static SummaryFile.Item stored(ScopeItem item) {

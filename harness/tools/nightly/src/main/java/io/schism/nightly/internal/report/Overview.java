@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * The first screen of a campaign, which the page, the console and the Markdown summary share. It answers three
  * questions in at most {@value #MAX_ROWS} rows. Immutable.
  *
- * @param upgrades does the upgrade hold? One answer for each target that compares two versions
+ * @param upgrades go or no-go? One answer for each target that compares two versions
  * @param news is anything new?
  * @param risks what can hurt a cluster with the user's settings?
  * @param untested what was not tested?
@@ -119,7 +119,7 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
                 .filter(answer -> !answer.rows.isEmpty())
                 .toList();
         return new Overview(
-                describeUpgrades(assessed.scope().upgrades()),
+                describeUpgrades(assessed.scope().upgrades(), assessed.isComplete()),
                 new Answer("news", "Is anything new?", describeNews(campaign, news), news.subList(0, shownNews)),
                 new Answer(
                         RISKS,
@@ -133,13 +133,13 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
                 further);
     }
 
-    private static List<Answer> describeUpgrades(List<UpgradeAnswer> upgrades) {
+    private static List<Answer> describeUpgrades(List<UpgradeAnswer> upgrades, boolean complete) {
         List<Answer> answers = new ArrayList<>();
         for (UpgradeAnswer upgrade : upgrades) {
             answers.add(new Answer(
                     "upgrade-" + (answers.size() + 1),
                     upgrade.heading() + (upgrades.size() == 1 ? "" : " (" + upgrade.target() + ")"),
-                    upgrade.clauses().stream().map(Overview::sentence).toList(),
+                    upgrade.clauses(complete).stream().map(Overview::sentence).toList(),
                     List.of()));
         }
         return answers;
@@ -301,7 +301,9 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
     }
 
     static String sentence(String clause) {
-        return clause.substring(0, 1).toUpperCase(Locale.ROOT) + clause.substring(1) + ".";
+        return clause.substring(0, 1).toUpperCase(Locale.ROOT)
+                + clause.substring(1)
+                + (clause.endsWith(".") ? "" : ".");
     }
 
     /** Returns whether any answer has a row. */

@@ -5,6 +5,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nightly.internal.format.EarlyTargets;
 import io.schism.nightly.internal.store.Explanation.Doubts;
 import io.schism.results.spi.comparison.ReferenceComparison;
@@ -49,9 +50,6 @@ public record CampaignRun(
      * The command that plays a regression file. With the name of the file, it stands for the workload of such a run.
      */
     public static final String REPLAY = "replay";
-
-    /** Stands for the faults of a run that rehearses an upgrade and its rollback, and names their built-in plan. */
-    public static final String REHEARSAL = "upgrade-rehearsal";
 
     /** The {@linkplain Doubts#obstacles obstacle} of a run that may have found something that nobody knows of. */
     public static final String LOST = "run/lost";
@@ -294,7 +292,7 @@ public record CampaignRun(
 
     /** Returns whether this run has started on the older build of its target, to change to the newer one. */
     public boolean rehearsal() {
-        return request.faults().contains(REHEARSAL);
+        return Rehearsal.among(request.faults()).isPresent();
     }
 
     /** Returns whether this is a search, or the replay of a schedule. */

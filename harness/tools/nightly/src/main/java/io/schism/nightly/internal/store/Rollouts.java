@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.store;
 
-import io.schism.base.spi.text.VersionOrder;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.nemesis.spi.upgrade.Rollout;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,34 +20,21 @@ public final class Rollouts {
     private Rollouts() {}
 
     /**
-     * Counts the changes that were verified and completed. A restart on the same version is none.
+     * Counts the changes that were verified and completed.
      *
-     * @param initial the version with which the run started
+     * @param from the name of the build with which the run started
+     * @param to that of the other build
      */
     public static Map<String, Double> metrics(
-            String initial, List<FaultPeriod> faults, AvailabilityMetrics availability) {
+            String from, String to, List<FaultPeriod> faults, AvailabilityMetrics availability) {
         Map<String, Double> metrics = new HashMap<>();
-        String current = initial;
-        List<FaultPeriod> rollouts = faults.stream()
-                .filter(fault -> fault.family().equals(FaultPeriod.UPGRADE)
-                        && fault.variant().equals("rolling"))
-                .sorted(Comparator.comparingLong(FaultPeriod::start))
-                .toList();
-        for (FaultPeriod rollout : rollouts) {
-            String before = current;
-            // A node that another fault has stopped reports no version. The others still show where the cluster went.
-            current = rollout.effect().measures().values().stream()
-                    .map(String::valueOf)
-                    .filter(version -> VersionOrder.isNumbered(version) && !version.equals(before))
-                    .findFirst()
-                    .orElse(before);
-            if (!current.equals(before)
-                    && rollout.verified()
-                    && rollout.healed() != null
-                    && rollout.problem().isEmpty()) {
-                metrics.merge(TO + current, 1.0, Double::sum);
-            }
-        }
+        faults.stream()
+                .filter(fault -> fault.verified()
+                        && fault.healed() != null
+                        && fault.problem().isEmpty())
+                .flatMap(fault -> Rollout.of(fault).stream())
+                .filter(rollout -> rollout.outcome() == Rollout.Outcome.COMPLETED)
+                .forEach(rollout -> metrics.merge(TO + (rollout.rollback() ? from : to), 1.0, Double::sum));
         availability.faults().stream()
                 .filter(each -> each.fault().family().equals(FaultPeriod.UPGRADE))
                 .flatMap(each -> Stream.ofNullable(each.downtimeMs()))

@@ -30,7 +30,7 @@ class NightlyCommandTest {
             --system=etdc                            | schism: system (etdc) is unknown
             --system=etcd --target-name=a,b          | schism: target-name (a,b) must be
             --nodes=3                                | has no system; set system or --system
-            --system=etcd --compose=a --image=b             | compose defines the nodes and their images
+            --system=etcd --compose=a --nodes=3             | compose defines the nodes
             --on=kubernetes --image=a --system=etcd --compose=b    | --on kubernetes cannot send the file of --compose
             --on=kubernetes --image=a --system=etcd --data=b       | --on kubernetes cannot send the file of --data
             --shards=2                               | --shards needs --on kubernetes

@@ -10,6 +10,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.plan.PlanOptions;
@@ -110,6 +111,8 @@ public final class SimulatedCampaign {
     Map<String, Omission.Cause> causes = Map.of();
     public boolean explores;
     int missedCanaries;
+    Optional<Upgrade> upgrade = Optional.empty();
+    boolean keepsSettings;
     MachineCapacity capacity = MachineCapacity.SINGLE;
     Function<TestSpec, Duration> duration = test -> Duration.ofMinutes(1);
 
@@ -131,7 +134,8 @@ public final class SimulatedCampaign {
         CampaignTarget target = new CampaignTarget(
                 system + " " + version + " custom, local",
                 TestSpec.parse("--system " + system + " --env local --binary /new/" + system)
-                        .withSettings(settings),
+                        .withSettings(settings)
+                        .withOptional(TestKey.KEEP_SETTINGS, Optional.of(true).filter(_ -> keepsSettings)),
                 workloads,
                 faults,
                 1,
@@ -143,7 +147,8 @@ public final class SimulatedCampaign {
                         REFERENCE,
                         false,
                         false,
-                        ""),
+                        "",
+                        upgrade.orElse(null)),
                 "",
                 causes,
                 Map.of());

@@ -9,6 +9,7 @@ import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +27,7 @@ class BuildPairIT {
 
     @Test
     void asksTheNewerProgramWhichFlagsItRejectsAndGoesOnWithoutThem() throws IOException {
-        BuildPair pair = pair(etcd("3.7.0", "--enable-v2*|--experimental-*"), etcd("3.6.0", "--none"))
+        BuildPair pair = pair(etcd("3.7.0", "--enable-v2*|--experimental-*"), etcd("3.6.11", "--none"))
                 .orElseThrow();
 
         assertThat(Objects.requireNonNull(pair.builds().upgrade()).describeFlags())
@@ -34,7 +35,7 @@ class BuildPairIT {
                         "3.7.0 rejects --enable-v2; the runs go without it",
                         "3.7.0 rejects --experimental-max-learners; the runs give it --max-learners instead");
         assertThat(pair.test().get(TestKey.SET)).containsEntry("omit-flags", "enable-v2");
-        assertThat(pair.builds().problem()).contains("rejects --enable-v2");
+        assertThat(obstacles(pair, false)).singleElement().asString().contains("rejects --enable-v2;");
     }
 
     @Test
@@ -46,7 +47,7 @@ class BuildPairIT {
         assertThat(upgrade.start()).isEqualTo(older);
         assertThat(upgrade.noRollback()).contains("cannot be downgraded");
         assertThat(upgrade.describeFlags()).containsExactly("3.5.0 accepts your 3 flags");
-        assertThat(builds.problem()).isEmpty();
+        assertThat(upgrade.obstacles(true)).isEmpty();
     }
 
     @Test
@@ -57,11 +58,11 @@ class BuildPairIT {
         TestSpec test = TestSpec.parse("--system etcd")
                 .with(TestKey.FROM, unit.toString())
                 .with(TestKey.BINARY, etcd("3.6.0", "--enable-v2*|--proxy*"))
-                .with(TestKey.AGAINST, etcd("3.5.0", "--none"));
+                .with(TestKey.AGAINST, etcd("3.5.32", "--none"));
 
         BuildPair pair = BuildPair.of(Plugins.installed(), test, line -> {}).orElseThrow();
 
-        assertThat(pair.builds().problem()).contains("3.6.0 rejects --enable-v2, --proxy");
+        assertThat(obstacles(pair, true)).singleElement().asString().contains("3.6.0 rejects --enable-v2, --proxy");
         assertThat(pair.test().get(TestKey.BINARY)).isEqualTo(test.get(TestKey.BINARY));
         assertThat(pair.test().get(TestKey.AGAINST)).isEqualTo(test.get(TestKey.AGAINST));
         assertThat(pair.test().get(TestKey.SET))
@@ -72,6 +73,21 @@ class BuildPairIT {
     @Test
     void aPatchedBuildOfTheSameVersionIsNoUpgrade() throws IOException {
         assertThat(pair(etcd("3.7.0", "--some"), etcd("3.7.0", "--none"))).isEmpty();
+    }
+
+    @Test
+    void namesTheReleaseToInstallFirst() throws IOException {
+        BuildPair pair =
+                pair(etcd("3.6.18", "--none"), etcd("3.5.16", "--none")).orElseThrow();
+
+        assertThat(pair.builds().rehearses()).isFalse();
+        assertThat(obstacles(pair, false))
+                .containsExactly(
+                        "etcd does not support an upgrade from 3.5.16 to 3.6.18; first install 3.5.32 or a later 3.5");
+    }
+
+    private static List<String> obstacles(BuildPair pair, boolean deployed) {
+        return Objects.requireNonNull(pair.builds().upgrade()).obstacles(deployed);
     }
 
     private static Optional<BuildPair> pair(String tested, String reference) {

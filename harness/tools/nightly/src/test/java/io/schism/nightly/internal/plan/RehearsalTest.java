@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.plan;
 
+import static io.schism.nemesis.spi.run.Rehearsal.UNDER_FAULTS;
+import static io.schism.nemesis.spi.run.Rehearsal.WITHOUT_FAULTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.system.UpgradePaths.RejectedFlag;
@@ -9,6 +11,8 @@ import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nemesis.spi.run.Rehearsal;
+import io.schism.nemesis.spi.upgrade.Rollout;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.assess.Upgrade;
@@ -29,8 +33,10 @@ import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -41,11 +47,12 @@ class RehearsalTest {
     private static final Plugins PLUGINS = Plugins.installed();
     private static final String OLD = "3.6.5";
     private static final String NEW = "3.7.5";
-    private static final Map<String, Double> BOTH_WAYS =
-            Map.of("rollouts." + NEW, 1.0, "rollouts." + OLD, 1.0, "rolloutOutageMs", 2100.0);
+    private static final Map<String, Double> BOTH_WAYS = Map.of("rollouts." + NEW, 1.0, "rollouts." + OLD, 1.0);
 
     @TempDir
     Path runs;
+
+    private int rehearsals;
 
     @Test
     void testsTheNewerOfTwoImagesInEitherOrder() {
@@ -61,122 +68,221 @@ class RehearsalTest {
     }
 
     @Test
-    void readsAComposeFileAsAConfigurationOnlyToCompareImages() {
-        Function<String, Boolean> standsIn =
-                options -> FromTarget.standsInForCompose(TestSpec.parse("--compose c.yaml " + options), PLUGINS);
+    void takesTheReferenceForTheOlderImageIfTheVersionsDoNotTell() {
+        BuildPair pair = BuildPair.ofImages(TestSpec.parse("--system ratis --image a/next:1"), "a/today:1", _ -> "");
 
-        assertThat(standsIn.apply("--system etcd --against a/next:1")).isTrue();
-        assertThat(standsIn.apply("--system etcd --against none")).isFalse();
-        assertThat(standsIn.apply("--system etcd")).isFalse();
-        assertThat(standsIn.apply("--system ratis --against a/next:1")).isFalse();
+        assertThat(pair.builds().against()).isEqualTo("a/today:1");
+        assertThat(pair.builds().tested().description()).isEqualTo("ratis (a/next:1)");
     }
 
     @Test
-    void storedPlanStartsWithARehearsalOnTheOlderBuild() throws IOException {
+    void listsTheRehearsalsWithoutRunningEitherBuild() {
+        Function<String, Optional<String>> listed = options -> BuildPair.assumed(TestSpec.parse(options), line -> {})
+                .map(PinnedBuilds::upgrade)
+                .map(Upgrade::describe);
+
+        assertThat(listed.apply("--binary 3.6 --against 3.5")).contains("from 3.5 to 3.6");
+        assertThat(listed.apply("--binary 3.5 --against 3.6")).contains("from 3.5 to 3.6");
+        assertThat(listed.apply("--compose c.yaml --against a:2")).contains("from the file's build to a:2");
+        assertThat(listed.apply("--binary 3.6 --against 3.6")).isEmpty();
+        assertThat(listed.apply("--compose c.yaml --against none")).isEmpty();
+    }
+
+    @Test
+    void storedPlanStartsOnTheOlderBuildWithoutFaultsAndThenAddsThem() throws IOException {
         StoredPlan plan = plan(target("", ""));
         StoredPlan read = StoredPlan.read(Files.writeString(runs.resolve("plan.json"), plan.json()));
 
-        PlannedRun first = new CampaignPlan(PLUGINS, read).next();
+        List<PlannedRun> first =
+                Stream.generate(new CampaignPlan(PLUGINS, read)::next).limit(3).toList();
 
         assertThat(read.digest()).isEqualTo(plan.digest());
-        assertThat(first.rehearsal()).isTrue();
-        assertThat(first.test().get(TestKey.NODES)).isEqualTo(3);
-        assertThat(first.test().get(TestKey.BINARY)).isEqualTo("3.6");
-        assertThat(first.test().get(TestKey.SET)).isEqualTo(Map.of("tls", "mutual", "upgrade-to", "3.7"));
+        assertThat(first)
+                .extracting(run -> Rehearsal.among(run.faults()))
+                .containsExactly(Optional.of(WITHOUT_FAULTS), Optional.of(UNDER_FAULTS), Optional.empty());
+        TestSpec test = first.getFirst().test();
+        assertThat(test.get(TestKey.NODES)).isEqualTo(3);
+        assertThat(test.get(TestKey.BINARY)).isEqualTo("3.6");
+        assertThat(test.get(TestKey.SET)).isEqualTo(Map.of("tls", "mutual", "upgrade-to", "3.7"));
     }
 
     @Test
-    void plansNoRehearsalBetweenIncompatibleVersions() {
-        CampaignPlan plan = new CampaignPlan(PLUGINS, plan(target("too far apart", "too far apart")));
+    void saysGoInEveryOutputIfBothRehearsalsHeld() throws IOException {
+        CampaignReport report = report(target("", ""), passed(WITHOUT_FAULTS), passed(UNDER_FAULTS));
 
-        assertThat(Stream.generate(plan::next).limit(10)).noneMatch(PlannedRun::rehearsal);
-        assertThat(report(target("too far apart", "too far apart")).consoleLines())
-                .contains("  Not rehearsed: too far apart.");
-    }
-
-    @Test
-    void saysInEveryOutputThatVerifiedChangesHeld() throws IOException {
-        CampaignReport report = report(target("", ""), rehearsal(BOTH_WAYS, ""));
-        report.write();
-
-        assertThat(List.of(
-                        String.join("\n", report.consoleLines()),
-                        report.html(),
-                        Files.readString(campaign().path().resolve("summary.md"))))
+        assertThat(report.verdict()).isEqualTo(Verdict.VALID);
+        assertOpensWith("GO", report);
+        assertThat(outputs(report))
                 .allSatisfy(text -> assertThat(text)
                         .contains(
-                                "Yes: 1 rolling upgrade and 1 rollback held",
-                                "The longest outage",
+                                "Without faults: 1 rolling upgrade and 1 rollback held; the longest outage was 2.1",
+                                "Under faults: 1 rolling upgrade and 1 rollback held; the longest outage was 9",
+                                "Not rehearsed: your cluster",
+                                "v2 data",
                                 "Known bugs that go"));
         assertThat(answer(report).gone()).extracting(KnownBug::id).contains("etcd-stale-linearizable-reads");
-        assertThat(answer(report).scope()).isEmpty();
-        assertThat(campaign().path().resolve("summary.json")).content().containsPattern("\"rollback\" ?: \"held\"");
+        assertThat(campaign().path().resolve("summary.json"))
+                .content()
+                .containsPattern("\"rollback\" ?: \"held\"")
+                .containsPattern("\"answer\" ?: \"go\"");
     }
 
     @Test
-    void aFailureInARehearsalOutweighsThoseThatPassed() {
-        CampaignReport report =
-                report(target("", ""), rehearsal(BOTH_WAYS, ""), rehearsal(BOTH_WAYS, "", SampleRuns.LOST));
+    void aFailureInARehearsalIsNoGoWhateverHasPassed() throws IOException {
+        CampaignReport report = report(
+                target("", ""),
+                passed(WITHOUT_FAULTS),
+                passed(UNDER_FAULTS),
+                rehearsal(UNDER_FAULTS, BOTH_WAYS, "", SampleRuns.LOST));
 
-        assertThat(answer(report).upgradeOutcome()).isEqualTo(Outcome.FAILED);
-        assertThat(answer(report).upgrades()).isEqualTo(1);
+        assertOpensWith("NO-GO", report);
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report.reason()).isEqualTo("the upgrade from 3.6.5 to 3.7.5 failed under faults: Lost write.");
+        assertThat(answer(report).upgradeOutcome()).isEqualTo(Outcome.FAILED);
     }
 
     @Test
-    void anInconclusiveRehearsalProvesNothing() {
-        CampaignReport report = report(target("", ""), rehearsal(BOTH_WAYS, "a fault was not healed"));
+    void aFailureThatOnlyTheNewerBuildHasIsNoGo() {
+        CampaignReport report = report(
+                target("", ""), passed(WITHOUT_FAULTS), passed(UNDER_FAULTS), SampleRuns.run(9, "", SampleRuns.LOST));
 
-        assertThat(answer(report).upgradeOutcome()).isEqualTo(Outcome.UNKNOWN);
-        assertThat(report.assessed().scope().tested().obstacle()).isPresent();
+        assertThat(report.consoleLines()).contains("NO-GO  3.7.5 has a failure that 3.6.5 lacks: Lost write.");
+    }
+
+    @Test
+    void aPairThatTheVendorRulesOutIsNoGoWithoutARehearsal() throws IOException {
+        CampaignTarget target = target("first install 3.6.11", "");
+        CampaignReport report = report(target, SampleRuns.run(1, ""));
+
+        assertThat(Stream.generate(new CampaignPlan(PLUGINS, plan(target))::next)
+                        .limit(10))
+                .noneMatch(PlannedRun::rehearsal);
+        assertOpensWith("NO-GO", report);
+        assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report.reason()).isEqualTo("first install 3.6.11");
+        assertThat(campaign().path().resolve("junit.xml")).content().contains("<failure message=\"first install");
+    }
+
+    @Test
+    void aRejectedFlagIsNoGoAlthoughTheRehearsalsHoldWithoutIt() {
+        CampaignReport report = report(
+                target("", "", new RejectedFlag(NEW, "--gone", "")), passed(WITHOUT_FAULTS), passed(UNDER_FAULTS));
+
+        assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report.consoleLines())
+                .contains("NO-GO  3.7.5 rejects --gone; change your configuration before you upgrade");
+    }
+
+    @Test
+    void aRenamedFlagIsAnObstacleOnlyIfTheUsersServersHaveIt() {
+        Upgrade upgrade = Objects.requireNonNull(
+                target("", "", new RejectedFlag(NEW, "--old", "--new")).builds().upgrade());
+
+        assertThat(upgrade.obstacles(true)).singleElement().asString().contains("rejects --old (now --new)");
+        assertThat(upgrade.obstacles(false)).isEmpty();
+    }
+
+    @Test
+    void isUnknownAndSaysWhatItNeedsUntilBothRehearsalsHaveHeld() throws IOException {
+        CampaignReport half = report(target("", ""), passed(WITHOUT_FAULTS));
+
+        assertOpensWith("UNKNOWN", half);
+        assertThat(half.reason()).contains("rehearsals under faults", "increase --budget");
+
+        CampaignReport inconclusive =
+                report(target("", ""), rehearsal(UNDER_FAULTS, BOTH_WAYS, "a fault was not healed"));
+
+        assertThat(inconclusive.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(inconclusive.consoleLines())
+                .contains("  Under faults: the last one was inconclusive: a fault was not healed.");
+    }
+
+    @Test
+    void anIncompleteCampaignIsNeverGo() throws IOException {
+        CampaignReport report =
+                report(target("", ""), passed(WITHOUT_FAULTS), passed(UNDER_FAULTS), SampleRuns.run(9, "it hung"));
+
+        assertOpensWith("UNKNOWN", report);
+        assertThat(campaign().path().resolve("summary.json")).content().containsPattern("\"answer\" ?: \"unknown\"");
     }
 
     @Test
     void aRollbackIsRequiredOnlyIfTheVersionsSupportIt() {
-        CampaignRun oneWay = rehearsal(Map.of("rollouts." + NEW, 1.0), "");
+        Map<String, Double> oneWay = Map.of("rollouts." + NEW, 1.0);
+        CampaignReport reversible =
+                report(target("", ""), rehearsal(WITHOUT_FAULTS, oneWay, ""), rehearsal(UNDER_FAULTS, oneWay, ""));
+        CampaignReport irreversible = report(target("", "no way back"));
 
-        assertThat(answer(report(target("", ""), oneWay)).scope()).hasSize(1);
-        UpgradeAnswer irreversible = answer(report(target("", "no way back")));
-        assertThat(irreversible.scope()).isEmpty();
-        assertThat(irreversible.clauses()).contains("there is no rollback: no way back");
+        assertThat(reversible.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(irreversible.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(irreversible.reason()).contains("it has no rollback");
+        assertThat(answer(irreversible).notRehearsed()).contains("the rollback (no way back)");
+        assertThat(new CampaignPlan(PLUGINS, plan(target("", "no way back")))
+                        .next()
+                        .arguments())
+                .anyMatch(argument -> argument.endsWith(WITHOUT_FAULTS.plan(false)));
     }
 
     @Test
-    void countsOnlyVerifiedAndCompleteChangesOfTheVersion() {
-        List<FaultPeriod> faults = List.of(
-                rollout(1, NEW, false, ""),
-                rollout(2, OLD, true, ""),
-                rollout(3, NEW, true, ""),
-                rollout(4, NEW, true, ""),
-                rollout(5, OLD, true, "n2 did not start"));
+    void saysIfTheRollbackWasRehearsedOnlyWithoutFaults() {
+        CampaignReport report = report(
+                target("", ""), passed(WITHOUT_FAULTS), rehearsal(UNDER_FAULTS, Map.of("rollouts." + NEW, 1.0), ""));
 
-        assertThat(Rollouts.metrics(OLD, faults, AvailabilityMetrics.in(null)))
-                .isEqualTo(Map.of("rollouts." + NEW, 1.0, "rollouts." + OLD, 1.0));
+        assertThat(report.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(answer(report).notRehearsed()).contains("the rollback under faults (increase --budget)");
     }
 
-    private static FaultPeriod rollout(long id, String version, boolean verified, String problem) {
+    @Test
+    void countsOnlyVerifiedAndCompleteChanges() {
+        List<FaultPeriod> faults = List.of(
+                rollout(false, Rollout.Outcome.INCOMPLETE, ""),
+                rollout(false, Rollout.Outcome.COMPLETED, ""),
+                rollout(true, Rollout.Outcome.COMPLETED, "the downgrade was not cancelled"),
+                rollout(true, Rollout.Outcome.FAILED, ""));
+
+        assertThat(Rollouts.metrics(OLD, NEW, faults, AvailabilityMetrics.in(null)))
+                .isEqualTo(Map.of("rollouts." + NEW, 1.0));
+    }
+
+    private static FaultPeriod rollout(boolean rollback, Rollout.Outcome outcome, String problem) {
         return new FaultPeriod(
-                id,
+                1,
                 "upgrade",
                 "rolling",
                 StoredEffects.byName("upgrade", "rolling"),
                 "",
                 new FaultPeriod.Reach(List.of(), List.of(), List.of()),
-                new FaultPeriod.Timing(id, id, id, null, id),
-                new FaultPeriod.MeasuredEffect(verified, "", Map.of("n1", "unknown", "n2", version)),
+                new FaultPeriod.Timing(1L, 1L, 1L, null, 1L),
+                new FaultPeriod.MeasuredEffect(
+                        outcome != Rollout.Outcome.INCOMPLETE,
+                        "",
+                        new Rollout(rollback, "a", "b", outcome, List.of()).measurements()),
                 problem);
     }
 
+    private List<String> outputs(CampaignReport report) throws IOException {
+        report.write();
+        return List.of(
+                String.join("\n", report.consoleLines()),
+                report.html(),
+                Files.readString(campaign().path().resolve("summary.md")));
+    }
+
+    private void assertOpensWith(String title, CampaignReport report) throws IOException {
+        List<String> outputs = outputs(report);
+        assertThat(report.consoleLines().getLast()).startsWith(title + " ");
+        assertThat(outputs.get(1)).containsIgnoringCase("tonight: " + title + "<");
+        assertThat(outputs.get(2).lines().findFirst().orElseThrow().replace("\\", ""))
+                .contains(" " + title + ":");
+    }
+
     private static CampaignTarget target(String noUpgrade, String noRollback) {
-        Upgrade upgrade = new Upgrade(
-                OLD,
-                NEW,
-                "3.6",
-                Map.of("upgrade-to", "3.7"),
-                noUpgrade,
-                noRollback,
-                1,
-                List.of(new RejectedFlag(OLD, "--new", "")));
+        return target(noUpgrade, noRollback, new RejectedFlag(OLD, "--new", ""));
+    }
+
+    private static CampaignTarget target(String noUpgrade, String noRollback, RejectedFlag flag) {
+        Upgrade upgrade =
+                new Upgrade(OLD, NEW, "3.6", Map.of("upgrade-to", "3.7"), noUpgrade, noRollback, 1, List.of(flag));
         TestSpec options = TestSpec.parse("--system etcd --binary 3.7 --against 3.6 --set tls=mutual");
         return Plans.target(
                         SampleRuns.ETCD, options, List.of("store"), List.of("kill@one"), 1, Map.of(), "etcd, lock-step")
@@ -193,11 +299,17 @@ class RehearsalTest {
                 Plans.matrix(PLUGINS).gate(Baseline.EMPTY));
     }
 
-    private CampaignRun rehearsal(Map<String, Double> metrics, String incomplete, Failure... failures) {
-        CampaignRun run = SampleRuns.run(1 + failures.length, incomplete, failures);
+    private CampaignRun passed(Rehearsal kind) {
+        Map<String, Double> metrics = new HashMap<>(BOTH_WAYS);
+        metrics.put("rolloutOutageMs", kind == WITHOUT_FAULTS ? 2100.0 : 9000.0);
+        return rehearsal(kind, metrics, "");
+    }
+
+    private CampaignRun rehearsal(Rehearsal kind, Map<String, Double> metrics, String incomplete, Failure... failures) {
+        CampaignRun run = SampleRuns.run(++rehearsals, incomplete, failures);
         return new CampaignRun(
                 run.purpose(),
-                new RunRequest(run.target(), "store", List.of(CampaignRun.REHEARSAL), List.of(), "", TestSpec.EMPTY),
+                new RunRequest(run.target(), "store", List.of(kind.id()), List.of(), "", TestSpec.EMPTY),
                 new RunExecution(run.started(), 1, false, run.directory(), metrics, List.of("upgrade:rolling")),
                 run.result(),
                 run.explanation());
@@ -206,6 +318,9 @@ class RehearsalTest {
     /** Adds runs to the campaign, and reports on it from the stored files alone, as a merge does. */
     private CampaignReport report(CampaignTarget target, CampaignRun... added) {
         CampaignTarget.write(List.of(target), campaign());
+        if (campaign().runs().isEmpty()) {
+            campaign().add(SampleRuns.run(0, "", SampleRuns.LOST));
+        }
         Stream.of(added).forEach(campaign()::add);
         CampaignDirectory stored = campaign();
         Matrix matrix = Plans.matrix(PLUGINS);
