@@ -42,6 +42,11 @@ public interface ClusterView {
         return Optional.empty();
     }
 
+    /** Like {@link #healthy(Node)}, but waits at least this long for the node's response. */
+    default Optional<Boolean> healthy(Node node, Duration timeout) {
+        return healthy(node);
+    }
+
     /** Returns a one-line reason if the whole cluster is permanently lost, in which case no fault can be healed. */
     default Optional<String> lost() {
         return Optional.empty();

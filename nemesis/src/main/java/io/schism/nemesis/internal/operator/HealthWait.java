@@ -104,7 +104,10 @@ final class HealthWait {
 
     private boolean isHealthy(Node node) {
         try {
-            return controls.cluster().healthy(node).orElse(true);
+            // A busy node is healthy as long as its own peers would wait for it.
+            ClusterView cluster = controls.cluster();
+            return cluster.healthy(node, cluster.electionTimeout().orElse(Duration.ZERO))
+                    .orElse(true);
         } catch (RuntimeException e) {
             return false; // a client may fail in any way against a node that is starting
         }

@@ -53,6 +53,7 @@ import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -382,7 +383,13 @@ public final class FaultPlanning {
 
         @Override
         public Optional<Boolean> healthy(Node node) {
-            return Optional.of(Readiness.isReady(system, ClientContext.of(environment, node, probeTimeout())));
+            return healthy(node, Duration.ZERO);
+        }
+
+        @Override
+        public Optional<Boolean> healthy(Node node, Duration timeout) {
+            Duration longer = Collections.max(List.of(timeout, probeTimeout()));
+            return Optional.of(Readiness.isReady(system, ClientContext.of(environment, node, longer)));
         }
 
         @Override
