@@ -51,6 +51,21 @@ class KraftComposeIT {
         assertThat(directory.resolve("set/latest/run.json")).content().contains("\"version\" : \"3.9.2\"");
     }
 
+    @Test
+    void upgradesAndRollsBackControllers() throws Exception {
+        ForkedJvm.Result result = run(
+                Map.of("KAFKA_IMAGE", image("4.2.2")),
+                "test",
+                "--compose=../../examples/compose/kafka.yaml",
+                "--set=upgrade-to=" + image(KafkaRelease.NEWEST),
+                "--rate=20",
+                "--protocol=enforce",
+                UpgradePlan.option(directory));
+
+        assertThat(result.exit()).as(result.output()).isZero();
+        UpgradePlan.assertUpgradedAndRolledBack(directory.resolve("latest"), "4.2.2", KafkaRelease.NEWEST);
+    }
+
     /** A pause of 4 s deposes the leader at the file's fetch timeout of 1.5 s, but not at 7 s. */
     @Test
     void tunesFromTheTimeoutsInTheFile() throws Exception {

@@ -3,7 +3,9 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.docker.StandInImages;
+import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.etcd.internal.security.CertificateAuthority;
+import io.schism.nemesis.spi.upgrade.Rollout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -123,6 +125,33 @@ class SecureComposeIT {
                             .content(StandardCharsets.ISO_8859_1)
                             .doesNotContain(key, "app.key"));
         }
+    }
+
+    @Test
+    void upgradesAndRollsBackAsRoot() throws Exception {
+        variables.put("ETCDCTL_CERT", directory.resolve("pki/root.crt").toString());
+        variables.put("ETCDCTL_KEY", directory.resolve("pki/root.key").toString());
+
+        ForkedJvm.Result result = upgrade();
+
+        assertThat(result.exit()).as(result.output()).isZero();
+        UpgradePlan.assertUpgradedAndRolledBack(directory.resolve("runs/latest"), "3.6.", "3.7.");
+    }
+
+    @Test
+    void upgradesButCannotRollBackAsAUserWithOnePrefix() throws Exception {
+        ForkedJvm.Result result = upgrade();
+
+        assertThat(result.output()).contains("a downgrade needs etcd's root role");
+        assertThat(result.exit()).as(result.output()).isEqualTo(2);
+        assertThat(UpgradePlan.rollouts(directory.resolve("runs/latest")))
+                .extracting(Rollout::outcome)
+                .containsExactly(Rollout.Outcome.COMPLETED);
+    }
+
+    private ForkedJvm.Result upgrade() throws Exception {
+        variables.put("ETCD_IMAGE", StandInImages.of(NeedsEtcd.program("3.6")));
+        return test("--set=upgrade-to=" + StandInImages.of(NeedsEtcd.program("3.7")), UpgradePlan.option(directory));
     }
 
     @Test

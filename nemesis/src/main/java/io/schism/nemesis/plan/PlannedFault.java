@@ -62,7 +62,7 @@ public record PlannedFault(
     public static final Parameter<Boolean> ENDS_RUN = Parameter.choice(
             "endsRun",
             "false",
-            "end the run after this fault; `--time-limit` then defaults to 1h",
+            "ends the run; `--time-limit` then defaults to 1h",
             List.of(true, false),
             String::valueOf);
 

@@ -12,6 +12,7 @@ import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,18 @@ final class FaultPage {
     /** The parameters that the introduction describes for all families. */
     private static final Set<String> COMMON =
             Set.of(PlannedFault.KEEP_QUORUM.name(), PlannedFault.TARGET, PlannedFault.NODES.name());
+
+    /** The controls that the sections on requirements and upgrades explain, or that every environment has. */
+    private static final Set<Control<?>> OF_ENVIRONMENT = Set.of(
+            Control.LINKS,
+            Control.PACKETS,
+            Control.SINGLE_PACKETS,
+            Control.FREEZER,
+            Control.CPU,
+            Control.MEMORY,
+            Control.CLOCKS,
+            Control.DISKS,
+            Control.VERSIONS);
 
     private static final String INTRODUCTION = """
             # Faults
@@ -70,6 +83,20 @@ final class FaultPage {
             [Write a scenario](../how-to/write-a-scenario.md) has examples.
 
             EVENTS
+            ## Upgrades
+
+            `--set upgrade-to` names the other build: an image with `--compose` or `--image`, and otherwise a `--binary` of etcd or Kafka. This plan upgrades and rolls back:
+
+            ```yaml
+            plan:
+              - {fault: upgrade:rolling, hold: 0s}
+              - {fault: upgrade:rolling, hold: 2s, on: {event: upgrade}, parameters: {endsRun: true}}
+            ```
+
+            Each node is replaced, or restarted after SIGTERM, once all nodes serve and have a leader. `hold` starts after the last one, even past `--time-limit`. A node fails the run if it exits, or does not serve without other faults for `--ready-timeout` (at least 30 s and ten election timeouts). `faults.jsonl` records the `outcome` and each node's downtime.
+
+            Rolling back etcd's minor version needs the root role. Kafka keeps its `metadata.version`.
+
             ## Requirements
 
             - `packet:duplicate`, `reorder` and `corrupt` need `--env docker`, and a kernel with netem or a packet queue.
@@ -78,7 +105,7 @@ final class FaultPage {
             - `cpu-throttle` sets a CPU quota in containers and on SSH hosts. With `--env local` it stops and resumes the process many times a second.
             - `disk`, `corrupt-file` and `power` need FUSE: `/dev/fuse`, and root or `fusermount3` (`apt-get install fuse3`). Each node then gets its own file system, which is mounted in the temporary directory, where Ubuntu's AppArmor profile of `fusermount3` allows it. Containers need `/dev/fuse` only on the engine's machine.
               See [what a power failure loses](../how-to/sweep-crash-points.md#power-failures). With `disk:full`, every write fails, even to preallocated space.
-            - `maintenance:compact`, `maintenance:defragment` and `upgrade` exist for etcd only; `--set upgrade-to` selects the version.
+            - `maintenance:compact` and `:defragment` exist for etcd only.
 
             Administrative operations (`membership`, `wipe`, `leadership`, `maintenance`, `restart:rolling`, `upgrade`, `restore`) run while clients and
             other faults are active. A change that the cluster rejects because too few members are reachable is skipped and reported.
@@ -99,7 +126,8 @@ final class FaultPage {
         Parameter<Boolean> keepQuorum = PlannedFault.KEEP_QUORUM;
         page.append(PLANS.replace("EVENTS", events())
                 .replace("KEEP_QUORUM", code(keepQuorum.name()) + ": `true` to " + keepQuorum.description()));
-        Plugins.installed().faults().families().forEach(family -> family(page, family));
+        Map<List<String>, String> described = new HashMap<>();
+        Plugins.installed().faults().families().forEach(family -> family(page, family, described));
         return page.toString().replace("\n\n\n", "\n\n");
     }
 
@@ -149,7 +177,7 @@ final class FaultPage {
         }
     }
 
-    private static void family(StringBuilder page, FaultFamily family) {
+    private static void family(StringBuilder page, FaultFamily family, Map<List<String>, String> described) {
         page.append("\n### ")
                 .append(family.name())
                 .append("\n\n")
@@ -182,9 +210,10 @@ final class FaultPage {
         if (!effects.isEmpty()) {
             page.insert(page.length() - 1, " Effects: " + effects + ".");
         }
-        parameters(page, family);
+        parameters(page, family, described);
         String needs = family.variants().stream()
                 .flatMap(variant -> variant.needs().stream())
+                .filter(control -> !OF_ENVIRONMENT.contains(control))
                 .map(Control::description)
                 .distinct()
                 .collect(Collectors.joining(", "));
@@ -243,8 +272,8 @@ final class FaultPage {
                 : " (" + variant.intensity().id() + ")";
     }
 
-    /** Lists the parameters. Variants with an identical parameter share an item. */
-    private static void parameters(StringBuilder page, FaultFamily family) {
+    /** Lists the parameters. Variants with an identical parameter share an item, and a later family refers to it. */
+    private static void parameters(StringBuilder page, FaultFamily family, Map<List<String>, String> described) {
         Map<List<String>, List<FaultVariant>> groupedVariants = new LinkedHashMap<>();
         Set<String> common = new TreeSet<>();
         for (FaultVariant variant : family.variants()) {
@@ -273,7 +302,10 @@ final class FaultPage {
                 .formatted(
                         item.get(0),
                         variants.size() == family.variants().size() ? "" : " of " + names(family, variants),
-                        item.get(1))));
+                        described.getOrDefault(item, item.get(1)))));
+        groupedVariants
+                .keySet()
+                .forEach(item -> described.putIfAbsent(item, "as for [%1$s](#%1$s)".formatted(family.name())));
     }
 
     /** Describes a parameter with its values and default, and leaves out what the default already shows. */

@@ -6,7 +6,7 @@ import java.util.List;
 /** The families of faults that simulate operator actions. */
 public final class OperatorFaults {
     static final String MEMBERS = "the member list before and after, as the members report it";
-    static final String VERSIONS = "each node's image, or the version that it reports";
+    static final String VERSIONS = "each node's image, version or restart";
 
     private OperatorFaults() {}
 

@@ -33,7 +33,7 @@ record RollingUpgrade(List<Node> order, Duration gap, VersionChange change, Cont
     private static final Parameter<Duration> GAP = Parameter.duration("gap", "500ms", "the wait between nodes");
 
     static FaultVariant variant() {
-        return FaultVariant.of("Upgrades all nodes. The next injection rolls them back, if the system supports it.")
+        return FaultVariant.of("Upgrades all nodes. The next injection rolls back, or is skipped if it cannot.")
                 .causes(Effect.ROLLS_OUT, Effect.RESTARTS)
                 .verifiedBy(OperatorFaults.VERSIONS)
                 .minIntensity(Intensity.HIGH)

@@ -18,7 +18,7 @@ public final class UpgradeEvents implements EventSource {
     private static final Parameter<Step> STEP = Parameter.choice(
             "step",
             "done",
-            "how far it has got with the node, or its end",
+            "what the node does, or the end",
             List.of(Step.values()),
             step -> step.name().toLowerCase(Locale.ROOT));
 
@@ -32,7 +32,7 @@ public final class UpgradeEvents implements EventSource {
 
     @Override
     public String summary() {
-        return "An [upgrade](#upgrades) takes a step, and waits until the fault has landed.";
+        return "An [upgrade](#upgrades) takes a step, which is held.";
     }
 
     @Override

@@ -31,6 +31,12 @@ public final class NeedsEtcd {
                         + ")");
     }
 
+    /** Returns the path of the newest cached release of a minor version, or skips the test. */
+    public static String program(String version) {
+        version(version);
+        return EtcdReleases.ofThisMachine().program(version);
+    }
+
     /** Skips the test unless the jetcd release that retries writes is in the cache. */
     public static void oldJetcd() {
         try {
