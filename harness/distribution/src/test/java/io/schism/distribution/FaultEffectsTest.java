@@ -2,6 +2,7 @@ package io.schism.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
@@ -30,7 +31,9 @@ class FaultEffectsTest {
         assertThat(CATALOG.family(family).variants())
                 .allSatisfy(variant -> assertThat(StoredEffects.byName(family, variant.name()))
                         .as(variant.name())
-                        .isEqualTo(variant.effects()));
+                        .isEqualTo(variant.effects().stream()
+                                .filter(effect -> effect != Effect.CHANGES_ADDRESS) // no address changed then
+                                .toList()));
     }
 
     @ParameterizedTest

@@ -16,6 +16,9 @@ public record NameCache(Duration answers, Duration failures) {
     /** The time of a result that never expires. */
     public static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
+    /** A longer cache keeps a member out for too long to be an excuse. */
+    public static final Duration LONGEST_ALLOWANCE = Duration.ofMinutes(2);
+
     /** Reads the caches of nodes that find each other by name. Thread-safe. */
     @FunctionalInterface
     public interface Source {

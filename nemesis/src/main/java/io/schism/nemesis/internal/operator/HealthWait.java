@@ -3,6 +3,8 @@ package io.schism.nemesis.internal.operator;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.ClusterView;
+import io.schism.nemesis.control.Control;
+import io.schism.nemesis.control.NameCache;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.family.Controls;
@@ -11,6 +13,7 @@ import io.schism.nemesis.spi.family.Procedure.Surroundings;
 import io.schism.nemesis.spi.family.Recovery;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +55,11 @@ final class HealthWait {
 
     /** Returns how long one wait can last once the run is ending: for the other faults to heal, and for the nodes. */
     static Duration longest(Controls controls) {
-        return controls.builds().referee().limit().multipliedBy(3);
+        return controls.builds()
+                .referee()
+                .limit()
+                .plus(NameCache.LONGEST_ALLOWANCE)
+                .multipliedBy(3);
     }
 
     /** Blocks until there is a result, and reports each time that a node is seen to serve. */
@@ -77,8 +84,8 @@ final class HealthWait {
             if (!dead.isEmpty()) {
                 return new Stalled(dead, restart);
             }
-            if (waited.compareTo(referee.limit()) >= 0) {
-                return new Stalled(notSeen(lastServing, referee.limit()), referee.limit());
+            if (waited.compareTo(referee.limit()) >= 0 && waited.compareTo(limit()) >= 0) {
+                return new Stalled(notSeen(lastServing, referee.limit()), limit());
             }
             if (afterLastFault == null && run.ending()) {
                 afterLastFault = Deadline.after(longest(controls));
@@ -87,6 +94,17 @@ final class HealthWait {
                 return new Interrupted("another fault was not healed");
             }
         }
+    }
+
+    /** Adds the time for which a peer's runtime may keep the address of a container that has been replaced. */
+    private Duration limit() {
+        return referee.limit()
+                .plus(controls.find(Control.NAME_CACHES).stream()
+                        .flatMap(caches -> controls.nodes().stream().map(caches::of))
+                        .map(NameCache::answers)
+                        .filter(time -> time.compareTo(NameCache.LONGEST_ALLOWANCE) <= 0)
+                        .max(Comparator.naturalOrder())
+                        .orElse(Duration.ZERO));
     }
 
     private boolean probe(Node node, Consumer<Node> serving) {

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 record MixedVersions(List<Node> nodes, VersionChange change, Controls controls) implements Fault {
     static FaultVariant variant() {
         return FaultVariant.of("Runs a minority on the other build for a while.")
-                .causes(Effect.ROLLS_OUT, Effect.RESTARTS)
+                .causes(Effect.ROLLS_OUT, Effect.RESTARTS, Effect.CHANGES_ADDRESS)
                 .verifiedBy(OperatorFaults.VERSIONS)
                 .minIntensity(Intensity.MEDIUM)
                 .minNodes(3)

@@ -34,7 +34,7 @@ record RollingUpgrade(List<Node> order, Duration gap, VersionChange change, Cont
 
     static FaultVariant variant() {
         return FaultVariant.of("Upgrades all nodes. The next injection rolls back, or is skipped if it cannot.")
-                .causes(Effect.ROLLS_OUT, Effect.RESTARTS)
+                .causes(Effect.ROLLS_OUT, Effect.RESTARTS, Effect.CHANGES_ADDRESS)
                 .verifiedBy(OperatorFaults.VERSIONS)
                 .minIntensity(Intensity.HIGH)
                 .needs(Control.VERSIONS, UpgradeControl::unsupportedReason)

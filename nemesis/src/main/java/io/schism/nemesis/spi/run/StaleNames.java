@@ -23,9 +23,6 @@ import java.util.stream.Stream;
  * cached, so such a fault stays active for the whole cache time, and every checker then allows for it. Thread-safe.
  */
 final class StaleNames {
-    /** A longer cache keeps a member out for too long to be an excuse. */
-    private static final Duration LONGEST_ALLOWANCE = Duration.ofMinutes(2);
-
     /** A cluster may take this long to recover from any restart. */
     private static final Duration ORDINARY_RECOVERY = Duration.ofSeconds(3);
 
@@ -62,7 +59,7 @@ final class StaleNames {
     /** The longest time for which a node keeps something stale. */
     private record Allowance(Stale stale, Duration time) {
         boolean granted() {
-            return time.compareTo(LONGEST_ALLOWANCE) <= 0;
+            return time.compareTo(NameCache.LONGEST_ALLOWANCE) <= 0;
         }
     }
 
@@ -92,7 +89,8 @@ final class StaleNames {
                 + (allowance.time.equals(NameCache.FOREVER) ? " forever" : " for " + allowance.time.toSeconds() + " s")
                 + " (" + allowance.stale.property + ")";
         if (!allowance.granted()) {
-            return cache + ", which is too long to wait for; set it to at most " + LONGEST_ALLOWANCE.toSeconds();
+            return cache + ", which is too long to wait for; set it to at most "
+                    + NameCache.LONGEST_ALLOWANCE.toSeconds();
         }
         Delay delay = longestDelays.get(allowance.stale);
         return cache + ", so faults that leave stale ones last that much longer"
@@ -132,7 +130,7 @@ final class StaleNames {
         /** Returns the most time that {@link #await} can take. */
         Duration longestWait() {
             return Stream.of(Stale.values()).anyMatch(stale -> effects.contains(stale.effect))
-                    ? LONGEST_ALLOWANCE
+                    ? NameCache.LONGEST_ALLOWANCE
                     : Duration.ZERO;
         }
 
