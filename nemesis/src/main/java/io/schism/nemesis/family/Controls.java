@@ -99,7 +99,7 @@ public final class Controls {
     }
 
     /** Returns which build the nodes run. */
-    public SharedBuilds builds() {
+    public SharedBuilds sharedBuilds() {
         return builds;
     }
 

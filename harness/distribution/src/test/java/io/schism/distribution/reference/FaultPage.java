@@ -39,6 +39,9 @@ final class FaultPage {
             Control.DISKS,
             Control.VERSIONS);
 
+    /** The length up to which the meaning of a parameter is repeated instead of linked. */
+    private static final int SHORT_MEANING = 60;
+
     private static final String INTRODUCTION = """
             # Faults
 
@@ -93,9 +96,9 @@ final class FaultPage {
               - {fault: upgrade:rolling, hold: 2s, on: {event: upgrade}, parameters: {endsRun: true}}
             ```
 
-            Each node is replaced, or restarted after SIGTERM, once all nodes serve and have a leader. `hold` starts after the last one, even past `--time-limit`. A node fails the run if it exits, or does not serve without other faults for `--ready-timeout` (at least 30 s and ten election timeouts). `faults.jsonl` records the `outcome` and each node's downtime.
+            Each node is replaced, or restarted after SIGTERM, once all nodes serve and have a leader. `hold` starts after the last one, even past `--time-limit`. A node fails the run if it exits, or does not serve without other faults for `--ready-timeout` (at least 30 s and ten election timeouts). `faults.jsonl` records each node's downtime.
 
-            Rolling back etcd's minor version needs the root role. Kafka keeps its `metadata.version`.
+            etcd's downgrade needs the root role. Kafka keeps its `metadata.version`.
 
             ## Requirements
 
@@ -303,8 +306,8 @@ final class FaultPage {
                         item.get(0),
                         variants.size() == family.variants().size() ? "" : " of " + names(family, variants),
                         described.getOrDefault(item, item.get(1)))));
-        groupedVariants
-                .keySet()
+        groupedVariants.keySet().stream()
+                .filter(item -> item.get(1).length() > SHORT_MEANING)
                 .forEach(item -> described.putIfAbsent(item, "as for [%1$s](#%1$s)".formatted(family.name())));
     }
 

@@ -31,8 +31,12 @@ final class HealthWait {
     private final Surroundings run;
     private final Referee referee;
     private final long start;
-    private final Map<Node, Long> lastServing = new HashMap<>();
-    private final Map<Node, Long> lastAlive = new HashMap<>();
+    private final Map<Node, Long> unreadySince = new HashMap<>();
+    private final Map<Node, Long> deadSince = new HashMap<>();
+
+    /** When the latest round of probes began. Measuring up to then keeps a slow probe from counting against a node. */
+    private long round;
+
     private @Nullable Deadline afterLastFault;
 
     /** How a wait has ended. */
@@ -49,13 +53,14 @@ final class HealthWait {
     HealthWait(Controls controls, Surroundings run) {
         this.controls = controls;
         this.run = run;
-        this.referee = controls.builds().referee();
+        this.referee = controls.sharedBuilds().referee();
         this.start = run.now();
+        this.round = start;
     }
 
     /** Returns how long one wait can last once the run is ending: for the other faults to heal, and for the nodes. */
     static Duration longest(Controls controls) {
-        return controls.builds()
+        return controls.sharedBuilds()
                 .referee()
                 .limit()
                 .plus(NameCache.LONGEST_ALLOWANCE)
@@ -80,12 +85,12 @@ final class HealthWait {
             Duration waited = Collections.min(List.of(since(start), run.undisturbedFor()));
             // A node that stays dead has been given up by the supervisor.
             Duration restart = Collections.min(List.of(Recovery.restartTimeout(cluster.timeScale()), referee.limit()));
-            List<Node> dead = waited.compareTo(restart) < 0 ? List.of() : notSeen(lastAlive, restart);
+            List<Node> dead = waited.compareTo(restart) < 0 ? List.of() : lasting(deadSince, restart);
             if (!dead.isEmpty()) {
                 return new Stalled(dead, restart);
             }
             if (waited.compareTo(referee.limit()) >= 0 && waited.compareTo(limit()) >= 0) {
-                return new Stalled(notSeen(lastServing, referee.limit()), limit());
+                return new Stalled(lasting(unreadySince, referee.limit()), limit());
             }
             if (afterLastFault == null && run.ending()) {
                 afterLastFault = Deadline.after(longest(controls));
@@ -93,6 +98,7 @@ final class HealthWait {
             if ((afterLastFault != null && afterLastFault.passed()) || !Polling.sleep(POLL_INTERVAL)) {
                 return new Interrupted("another fault was not healed");
             }
+            round = run.now();
         }
     }
 
@@ -109,12 +115,10 @@ final class HealthWait {
 
     private boolean probe(Node node, Consumer<Node> serving) {
         State state = controls.processes().state(node);
-        if (state != State.DEAD) {
-            lastAlive.put(node, run.now());
-        }
+        track(deadSince, node, state == State.DEAD);
         boolean serves = state == State.RUNNING && isHealthy(node);
+        track(unreadySince, node, !serves);
         if (serves) {
-            lastServing.put(node, run.now());
             serving.accept(node);
         }
         return serves;
@@ -131,13 +135,21 @@ final class HealthWait {
         }
     }
 
-    private List<Node> notSeen(Map<Node, Long> lastSeen, Duration time) {
+    private void track(Map<Node, Long> since, Node node, boolean holds) {
+        if (holds) {
+            since.putIfAbsent(node, round);
+        } else {
+            since.remove(node);
+        }
+    }
+
+    private List<Node> lasting(Map<Node, Long> since, Duration time) {
         return controls.nodes().stream()
-                .filter(node -> since(lastSeen.getOrDefault(node, start)).compareTo(time) >= 0)
+                .filter(node -> since(since.getOrDefault(node, round)).compareTo(time) >= 0)
                 .toList();
     }
 
     private Duration since(long time) {
-        return Duration.ofNanos(run.now() - time);
+        return Duration.ofNanos(round - time);
     }
 }

@@ -66,7 +66,7 @@ record MixedVersions(List<Node> nodes, VersionChange change, Controls controls) 
 
     @Override
     public Procedure inject() {
-        controls.builds().begin(change.to());
+        controls.sharedBuilds().begin(change.to());
         return new Mixture();
     }
 
@@ -102,7 +102,7 @@ record MixedVersions(List<Node> nodes, VersionChange change, Controls controls) 
                     reverted.add(node);
                 }
             }
-            controls.builds().end(change.to().other());
+            controls.sharedBuilds().end(change.to().other());
             ended = true;
         }
     }

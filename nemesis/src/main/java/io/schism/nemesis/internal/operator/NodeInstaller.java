@@ -23,7 +23,7 @@ record NodeInstaller(Controls controls, UpgradeControl upgrades) {
                 Hold stopped = image.isPresent()
                         ? controls.processes().replace(node, containers(), image)
                         : controls.processes().terminate(node);
-                controls.builds().installed(node, upgrades.name(build));
+                controls.sharedBuilds().installed(node, upgrades.name(build));
                 return stopped;
             } catch (RuntimeException e) {
                 upgrades.steps().install(node, build.other());
@@ -53,7 +53,7 @@ record NodeInstaller(Controls controls, UpgradeControl upgrades) {
     /** The nodes of a Compose file may start with different images, so each returns to its own. */
     private Optional<String> image(Node node, Build build) {
         return upgrades.targetImage().map(target -> {
-            String initial = controls.builds()
+            String initial = controls.sharedBuilds()
                     .initialImage(node, containers().inspect(node).image());
             return build == Build.TARGET ? target : initial;
         });

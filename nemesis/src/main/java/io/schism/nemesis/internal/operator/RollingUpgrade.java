@@ -69,7 +69,7 @@ record RollingUpgrade(List<Node> order, Duration gap, VersionChange change, Cont
 
     @Override
     public Procedure inject() {
-        controls.builds().begin(change.to());
+        controls.sharedBuilds().begin(change.to());
         UpgradeControl.Steps steps = controls.get(Control.VERSIONS).steps();
         return new Procedure() {
             @Override
@@ -77,18 +77,18 @@ record RollingUpgrade(List<Node> order, Duration gap, VersionChange change, Cont
                 boolean ended = false;
                 try {
                     if (!change.prepare(run)) {
-                        controls.builds().end(change.to().other());
+                        controls.sharedBuilds().end(change.to().other());
                         ended = true;
                         return;
                     }
                     steps.installOnAddedNodes(change.to());
                     if (change.change(order, gap, run) && change.whenHealthy(run, steps::conclude)) {
-                        controls.builds().end(change.to());
+                        controls.sharedBuilds().end(change.to());
                         ended = true;
                     }
                 } finally {
                     if (!ended) {
-                        controls.builds().abandon();
+                        controls.sharedBuilds().abandon();
                     }
                     change.announceEnd(order.getFirst());
                 }

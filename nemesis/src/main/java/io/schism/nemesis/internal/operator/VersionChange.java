@@ -53,7 +53,7 @@ final class VersionChange {
      */
     static VersionChange next(Controls controls) {
         UpgradeControl upgrades = controls.get(Control.VERSIONS);
-        Build to = controls.builds().next();
+        Build to = controls.sharedBuilds().next();
         upgrades.steps().obstacle(to).ifPresent(reason -> {
             throw new FaultSkippedException(reason);
         });
@@ -156,7 +156,7 @@ final class VersionChange {
             case HealthWait.Stalled(List<Node> nodes, Duration waited) -> {
                 // Before the first node, the check of the run's recovery is left to judge the cluster.
                 boolean failed =
-                        !members.isEmpty() && controls.builds().referee().stalled(nodes, waited);
+                        !members.isEmpty() && controls.sharedBuilds().referee().stalled(nodes, waited);
                 giveUp(
                         failed ? Outcome.FAILED : Outcome.INCOMPLETE,
                         (nodes.isEmpty() ? "the cluster was not healthy" : Node.names(nodes) + " did not serve")
@@ -177,7 +177,7 @@ final class VersionChange {
     }
 
     private void announce(Step step, Node node, String description) {
-        controls.builds().announce(new Progress(step, to, node, description));
+        controls.sharedBuilds().announce(new Progress(step, to, node, description));
     }
 
     /** Returns the nodes that have been given the new build. */

@@ -51,7 +51,7 @@ public final class UpgradeEvents implements EventSource {
     public Subscription subscribe(Trigger trigger, Controls controls, Listener listener) {
         Step step = trigger.get(STEP);
         String change = trigger.get(CHANGE);
-        return controls.builds().onProgress(progress -> {
+        return controls.sharedBuilds().onProgress(progress -> {
             String direction = progress.to() == Build.INITIAL ? "rollback" : "upgrade";
             return progress.step() == step && (change.equals("any") || change.equals(direction))
                     ? listener.occurred(new Occurrence(progress.node(), progress.description()))

@@ -102,7 +102,7 @@ class RollingUpgradeTest {
     @Test
     void stopsAtMemberThatNeverServes() {
         List<Node> reported = new ArrayList<>();
-        controls.builds().referee(new SharedBuilds.Referee() {
+        controls.sharedBuilds().referee(new SharedBuilds.Referee() {
             @Override
             public boolean stalled(List<Node> nodes, Duration waited) {
                 return reported.addAll(nodes);
@@ -125,7 +125,7 @@ class RollingUpgradeTest {
 
     @Test
     void isUnverifiedIfTheMachineMayExplainStall() {
-        controls.builds().referee(new SharedBuilds.Referee() {
+        controls.sharedBuilds().referee(new SharedBuilds.Referee() {
             @Override
             public boolean stalled(List<Node> nodes, Duration waited) {
                 return false;

@@ -401,7 +401,7 @@ public final class RecoveryCheck {
             return false;
         }
         Node first = nodes.stream()
-                .filter(node -> controls.builds().installed(node).isPresent())
+                .filter(node -> controls.sharedBuilds().installed(node).isPresent())
                 .findFirst()
                 .orElse(nodes.getFirst());
         String lastLine = log(first, LOG_LINES).stream()

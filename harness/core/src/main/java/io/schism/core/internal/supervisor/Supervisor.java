@@ -282,7 +282,7 @@ public final class Supervisor implements AutoCloseable {
 
     /** Returns a clause that names the node's build if a fault has changed that, or else nothing. */
     String describeBuild(Node node) {
-        return controls.builds()
+        return controls.sharedBuilds()
                 .installed(node)
                 .map(build -> "; " + node + " had been changed to " + build)
                 .orElse("");

@@ -193,7 +193,7 @@ public final class TestRun {
             }
             RunRecovery recovery = new RunRecovery(run, recording, supervisor);
             recovery.watch(run.system(), environment, clients);
-            deployment.controls().builds().referee(recovery.referee(() -> endsEarly() || broken.getAsBoolean()));
+            deployment.controls().sharedBuilds().referee(recovery.referee(() -> endsEarly() || broken.getAsBoolean()));
             progress().enter(Phase.RUNNING);
             failFast.workloadStarted();
             run.planning().reportSlowFailover(deployment.controls(), run.progressLog());
