@@ -130,7 +130,7 @@ public final class BenchCommand extends Subcommand {
             }
         }
         List<RowResult> results = new ArrayList<>();
-        out().println(Tables.COMMANDS_HEADER);
+        printDocument(Tables.COMMANDS_HEADER);
         for (Row row : rows) {
             Optional<String> missing = row.missing().get();
             if (missing.isPresent()) {
