@@ -78,7 +78,9 @@ record AnswerCache(Path ofCommand, Path lasting) {
             try (FileChannel turn = FileChannel.open(ofCommand.resolve(key.ofCommand + ".lock"), CREATE, WRITE)) {
                 awaitTurn(turn);
                 return read(own).orElseGet(() -> {
-                    String text = shared.flatMap(AnswerCache::read).orElseGet(() -> ask(question, shared));
+                    String text = shared.filter(entry -> !isOld(entry))
+                            .flatMap(AnswerCache::read)
+                            .orElseGet(() -> ask(question, shared));
                     write(own, text);
                     return text;
                 });
@@ -112,15 +114,18 @@ record AnswerCache(Path ofCommand, Path lasting) {
             Files.createDirectories(
                     lasting, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             write(entry, text);
-            Instant oldest = Instant.now().minus(MAX_AGE);
             for (Path other : DirectoryTree.entries(lasting)) {
-                if (Files.getLastModifiedTime(other, NOFOLLOW_LINKS).toInstant().isBefore(oldest)) {
+                if (isOld(other)) {
                     Owned.recognized(other, file -> read(file).isPresent()).delete();
                 }
             }
         } catch (IOException readOnly) {
             // The next command asks for itself.
         }
+    }
+
+    private static boolean isOld(Path entry) {
+        return Instant.ofEpochMilli(entry.toFile().lastModified()).plus(MAX_AGE).isBefore(Instant.now());
     }
 
     private static void write(Path entry, String text) {

@@ -1,6 +1,7 @@
 package io.schism.docker.internal;
 
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.docker.internal.TrialStartResult.Connection;
 import io.schism.docker.internal.TrialStartResult.Identity;
 import io.schism.docker.internal.TrialStartResult.Replica;
@@ -44,7 +45,7 @@ final class KeptSelection {
                     result.needed(),
                     result.jobs(),
                     result.seen().stream().map(Seen::of).toList(),
-                    result.notes());
+                    result.notes().stream().map(Secrets::maskMessage).toList());
         }
 
         NodeSelection.Result on(ComposeModel model) {
@@ -80,7 +81,7 @@ final class KeptSelection {
                     seen.identity().orElse(null),
                     seen.data().added(),
                     seen.data().likeliest().orElse(""),
-                    seen.refusal().orElse(""),
+                    seen.refusal().map(Secrets::maskMessage).orElse(""),
                     seen.processes().isPresent() ? seen.processes().getAsInt() : null);
         }
 

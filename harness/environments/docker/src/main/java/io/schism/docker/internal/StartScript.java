@@ -35,6 +35,7 @@ final class StartScript {
     private Deadline nextLook = Deadline.after(Duration.ZERO);
     private long since;
     private int processes;
+    private boolean hadOtherPrograms;
 
     /**
      * Creates an instance for one container.
@@ -48,14 +49,19 @@ final class StartScript {
 
     /** Takes the next look at the container, and returns whether any server in it is the real one. */
     synchronized boolean isDone(ProcessTree tree) {
+        if (tree.entries().isEmpty()) {
+            return false;
+        }
         Set<String> now = tree.programs();
         int scripts = tree.scripts().size();
         processes = scripts + now.size();
         if (!now.equals(programs)) {
+            hadOtherPrograms |= !programs.isEmpty();
             programs = now;
             since = nanos.getAsLong();
         }
         if (scripts == 0) {
+            hadOtherPrograms = false;
             return true;
         }
         Duration steady = processes <= expected.orElse(0)
@@ -77,8 +83,11 @@ final class StartScript {
         return false;
     }
 
-    /** Returns the number of shells and programs at the last look. */
+    /**
+     * Returns the number of shells and programs at the last look. Returns 0 for a script that stays and has run other
+     * programs before, because its temporary server may have had the same number.
+     */
     synchronized int processes() {
-        return processes;
+        return hadOtherPrograms ? 0 : processes;
     }
 }

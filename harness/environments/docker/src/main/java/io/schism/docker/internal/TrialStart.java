@@ -9,6 +9,8 @@ import io.schism.api.spi.file.CommandScope;
 import io.schism.api.spi.system.ClusterIdentity;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
+import io.schism.base.spi.json.Json;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.ComposeCommand.Action;
 import io.schism.docker.internal.TrialStartResult.Replica;
@@ -82,29 +84,43 @@ final class TrialStart {
         }
     }
 
-    /** Builds or pulls the images. Compose pulls with the user's registry credentials. */
+    /** Provides the images once for all processes of the command, and leaves out the services that lack theirs. */
     private void provideImages() {
+        String file = AnswerCache.Key.of(List.of(new ComposeIsolation(leftOut.rest()).isolated(Map.of(), "")))
+                .ofCommand();
+        String failures = AnswerCache.ofUser()
+                .reuseOr(
+                        new AnswerCache.Key(file, Optional.empty()),
+                        () -> new AnswerCache.Answer(Json.line(buildOrPull()), false));
+        Json.mapper().readTree(failures).forEachEntry((service, reason) -> leftOut.add(service, reason.asString(), ""));
+        selection.requireExpected();
+    }
+
+    /** Returns why services have no image. Compose pulls with the user's registry credentials. */
+    private Map<String, String> buildOrPull() {
         ComposeModel model = leftOut.rest();
         ObjectNode project = isolated();
+        Map<String, String> failures = new LinkedHashMap<>();
         for (String service : model.services().stream().filter(model::isBuilt).toList()) {
             waits.begin("building the image of " + service, ComposeCommand.TIMEOUT);
             compose.run(project, ComposeCommand.TIMEOUT, Action.BUILD, List.of(service))
-                    .ifPresent(error -> leftOut.add(service, "cannot be built (" + error + ")", ""));
+                    .ifPresent(error -> failures.put(service, "cannot be built (" + error + ")"));
         }
         Map<String, Optional<String>> pulls = new HashMap<>();
         for (String service : model.services()) {
             String image = model.image(service);
-            if (!leftOut.contains(service) && !engine.contains(image)) {
+            if (model.withDependencies(List.of(service)).stream().noneMatch(failures::containsKey)
+                    && !engine.contains(image)) {
                 waits.begin("pulling " + image, ComposeCommand.TIMEOUT);
                 pulls.computeIfAbsent(
                                 image,
                                 any -> compose.run(project, ComposeCommand.TIMEOUT, Action.PULL, List.of(service)))
-                        .ifPresent(
-                                error -> leftOut.add(service, "cannot pull image " + image + " (" + error + ")", ""));
+                        .ifPresent(error -> failures.put(service, "cannot pull image " + image + " (" + error + ")"));
             }
         }
         waits.end();
-        selection.requireExpected();
+        failures.replaceAll((_, reason) -> Secrets.maskMessage(reason));
+        return failures;
     }
 
     /** An adapter that cannot be asked adds only its name and port, so that editing it costs no trial. */
@@ -156,6 +172,7 @@ final class TrialStart {
         try {
             startServices();
             Map<Replica, String> containers = containers();
+            waits.watch(containers.values());
             waits.end();
             try (ContainerObserver observer = new ContainerObserver(
                     client, new Helpers(client, run, helperImage), containers, identity, selection::ports)) {

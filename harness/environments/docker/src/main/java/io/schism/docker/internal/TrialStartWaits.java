@@ -6,10 +6,12 @@ import io.schism.base.spi.thread.Sleep;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Says what a {@link TrialStart} is waiting for, and finds out whether a wait that ran out has proved anything. A
@@ -31,6 +33,7 @@ final class TrialStartWaits implements AutoCloseable {
     private final Thread reporter;
 
     private volatile Optional<Wait> current = Optional.empty();
+    private List<String> others = List.of();
     private boolean conclusive = true;
 
     /** Starts to report. The predicate tells whether a container, given by its ID, has a thread that is not asleep. */
@@ -60,10 +63,10 @@ final class TrialStartWaits implements AutoCloseable {
             limit = elapsed().plus(remaining);
         }
 
-        /** Looks at the containers that are awaited, unless it has just done so. */
+        /** Looks at the containers that are awaited, and at the others, unless it has just done so. */
         void sample(Collection<String> containers) {
             if (nextSample.passed()) {
-                containers.forEach(this::look);
+                withOthers(containers).forEach(this::look);
                 nextSample = Deadline.after(SAMPLE_INTERVAL);
             }
         }
@@ -75,9 +78,15 @@ final class TrialStartWaits implements AutoCloseable {
 
         /** Records that the trial goes on without what it has awaited of some containers. */
         void giveUp(Collection<String> containers) {
-            containers.forEach(this::look);
-            conclusive &= containers.stream()
+            withOthers(containers).forEach(this::look);
+            conclusive &= withOthers(containers)
                     .allMatch(id -> WORKING_ONE_IN * working.getOrDefault(id, 0) < looks.getOrDefault(id, 0));
+        }
+
+        private Stream<String> withOthers(Collection<String> awaited) {
+            return awaited.isEmpty()
+                    ? Stream.empty()
+                    : Stream.concat(awaited.stream(), others.stream()).distinct();
         }
 
         private Duration elapsed() {
@@ -88,6 +97,11 @@ final class TrialStartWaits implements AutoCloseable {
             return PREFIX + activity + " (" + elapsed().toSeconds() + " s of at most "
                     + limit.plusMillis(500).toSeconds() + " s)";
         }
+    }
+
+    /** Names the running containers. One that is awaited may sleep only because another is held up. */
+    void watch(Collection<String> containers) {
+        others = List.copyOf(containers);
     }
 
     /** Begins a step, such as {@code building the image of a}. */

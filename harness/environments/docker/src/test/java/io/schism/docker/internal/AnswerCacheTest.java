@@ -127,12 +127,27 @@ class AnswerCacheTest {
     }
 
     @Test
-    void doesNotKeepResultWithASecret() throws IOException {
+    void doesNotKeepAnswerWithASecret() throws IOException {
+        command().reuseOr(key(), () -> new AnswerCache.Answer("https://user:hunter2hunter2@registry.example/x", true));
+
+        assertThat(lasting).doesNotExist();
+    }
+
+    @Test
+    void masksSecretsInNotes() throws IOException {
         notes = List.of("cannot pull https://user:hunter2hunter2@registry.example/x");
+
+        assertThat(KeptSelection.write(tried())).contains("cannot pull").doesNotContain("hunter2");
+    }
+
+    @Test
+    void ignoresOldEntry() throws IOException {
+        select(command(), key(), true);
+        Files.setLastModifiedTime(lasting.resolve(key().lasting().orElseThrow()), FileTime.fromMillis(0));
 
         select(command(), key(), true);
 
-        assertThat(lasting).doesNotExist();
+        assertThat(trials).isEqualTo(2);
     }
 
     @ParameterizedTest

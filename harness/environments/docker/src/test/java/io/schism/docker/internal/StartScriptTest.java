@@ -3,6 +3,7 @@ package io.schism.docker.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,23 @@ class StartScriptTest {
         assertThat(after(9, run, TEMPORARY)).isFalse();
         // After a restart, a script may keep the real server as its child.
         assertThat(after(1, run, TEMPORARY)).isTrue();
+    }
+
+    @Test
+    void runDoesNotHurryIfTheTemporaryServerLooksLikeTheRealOne() {
+        StartScript trial = inTrial();
+        assertThat(after(0, trial, TEMPORARY)).isFalse();
+        assertThat(after(3, trial, SCRIPT + ",9 1 etcd")).isFalse();
+        assertThat(after(10, trial, SCRIPT + ",9 1 etcd")).isTrue();
+
+        StartScript run = new StartScript(OptionalInt.of(trial.processes()), () -> now);
+        assertThat(after(0, run, TEMPORARY)).isFalse();
+        assertThat(after(3, run, TEMPORARY)).isFalse();
+    }
+
+    @Test
+    void isNotDoneIfTheEngineListsNoProcesses() {
+        assertThat(inTrial().isDone(new ProcessTree("", List.of()))).isFalse();
     }
 
     @Test

@@ -21,6 +21,18 @@ class TrialStartWaitsTest {
     }
 
     @Test
+    void timeoutProvesNothingWhileAnotherContainerWorks() {
+        try (TrialStartWaits waits = new TrialStartWaits(_ -> {}, "server"::equals)) {
+            waits.watch(List.of("job", "server"));
+            waits.begin("waiting", Duration.ofMinutes(1)).giveUp(List.of());
+            assertThat(waits.areConclusive()).isTrue();
+
+            waits.begin("waiting", Duration.ofMinutes(1)).giveUp(List.of("job"));
+            assertThat(waits.areConclusive()).isFalse();
+        }
+    }
+
+    @Test
     void saysWhatItWaitsForAndForHowLong() {
         try (TrialStartWaits waits = new TrialStartWaits(line -> {}, any -> false)) {
             assertThat(waits.begin("pulling store", Duration.ofMinutes(1)).status())
