@@ -3,6 +3,7 @@ package io.schism.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -20,7 +21,8 @@ import java.util.Objects;
 
 /**
  * A node of a store that keeps a copy of each set on every node, and so serves only while it reaches all of them. Its
- * arguments are {@code once} or {@code always}, which says when it resolves a name, and the names of all nodes.
+ * arguments are {@code once} or {@code always}, which says when it resolves a name, and the names of all nodes. With
+ * {@code or-exit}, it resolves them always, and exits if one fails at a restart.
  */
 public final class MirrorNode {
     private static final int PORT = 7000;
@@ -28,7 +30,7 @@ public final class MirrorNode {
 
     private final boolean resolvesOnce;
     private final List<String> nodes;
-    private final Map<String, InetAddress> addresses = new HashMap<>();
+    private final Map<String, InetSocketAddress> addresses = new HashMap<>();
 
     private MirrorNode(boolean resolvesOnce, List<String> nodes) {
         this.resolvesOnce = resolvesOnce;
@@ -38,6 +40,12 @@ public final class MirrorNode {
     public static void main(String[] arguments) throws IOException {
         MirrorNode node =
                 new MirrorNode(arguments[0].equals("once"), List.of(arguments).subList(1, arguments.length));
+        // At the first start, a peer may have no container yet.
+        if (arguments[0].equals("or-exit") && !new File("/data/started").createNewFile()) {
+            for (String name : node.nodes) {
+                System.out.println(InetAddress.getByName(name));
+            }
+        }
         try (ServerSocket server = new ServerSocket(PORT)) {
             while (true) {
                 Socket socket = server.accept();
@@ -62,7 +70,7 @@ public final class MirrorNode {
         List<String> responses = new ArrayList<>();
         for (String node : nodes) {
             try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(resolve(node), PORT), TIMEOUT_MILLIS);
+                socket.connect(resolve(node), TIMEOUT_MILLIS);
                 socket.setSoTimeout(TIMEOUT_MILLIS);
                 socket.getOutputStream().write((request.substring("all ".length()) + "\n").getBytes(UTF_8));
                 responses.add(readLine(socket));
@@ -73,9 +81,10 @@ public final class MirrorNode {
         return "ok " + String.join(" ", responses);
     }
 
-    private synchronized InetAddress resolve(String node) throws IOException {
+    /** The address is unresolved if the lookup has failed. */
+    private synchronized InetSocketAddress resolve(String node) {
         if (!resolvesOnce || !addresses.containsKey(node)) {
-            addresses.put(node, InetAddress.getByName(node));
+            addresses.put(node, new InetSocketAddress(node, PORT));
         }
         return Objects.requireNonNull(addresses.get(node));
     }
