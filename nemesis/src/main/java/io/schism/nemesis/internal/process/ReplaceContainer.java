@@ -42,8 +42,7 @@ record ReplaceContainer(List<Node> nodes, SharedProcesses processes, ContainerCo
     static FaultFamily family() {
         return new FaultFamily(
                 "replace",
-                "Replaces the target's container with a new one that has only its declared volumes and, unless that"
-                        + " is fixed, a new address.",
+                "Gives the target a new container, with only its declared volumes and a new address, unless that is fixed.",
                 FaultVariant.of("Replaces the container of %s.")
                         .causes(Effect.KILLS, Effect.CHANGES_ADDRESS)
                         .verifiedBy("the container's ID and address, and a peer's lookup of its names")
