@@ -166,7 +166,7 @@ record NameOutage(int id, List<Node> hidden, List<Node> restarted, Controls cont
         });
         if (failed.isEmpty()) {
             String idle = "no node looked up a name of " + Node.names(hidden)
-                    + ", so no name was tested; if they use names, try dns:restart@all";
+                    + ", so no name was tested; if they use names, raise --time-limit";
             return new Verification(false, true, idle, Map.of());
         }
         String counts = failed.entrySet().stream()
