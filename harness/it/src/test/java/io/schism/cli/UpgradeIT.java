@@ -54,6 +54,34 @@ class UpgradeIT {
         UpgradePlan.assertUpgradedAndRolledBack(directory.resolve("latest"), javaImage(), image);
     }
 
+    @Test
+    void refusesAnotherTagOfTheImageUnderTest() throws Exception {
+        String image = "schism/stand-in/snapshots:same";
+        Subprocess.Result tagged = Subprocess.run(Duration.ofMinutes(1), "docker", "tag", javaImage(), image);
+        assertThat(tagged.exitCode()).as(tagged.output()).isZero();
+
+        ForkedJvm.Result result = snapshots(image);
+
+        assertThat(result.output().replaceAll("\\s+", " ")).contains("which is the same image as");
+        assertThat(result.exit()).isEqualTo(64);
+    }
+
+    @Test
+    void takesTheDefaultTargetForNoImage() throws Exception {
+        String image = StandInImages.of(NeedsEtcd.program("3.6"));
+
+        ForkedJvm.Result result = run(
+                Map.of(),
+                "--system=etcd",
+                "--env=docker",
+                "--image=" + image,
+                "--set=upgrade-to=newest",
+                "--faults=upgrade");
+
+        assertThat(result.output().replaceAll("\\s+", " ")).contains("no other image is named");
+        assertThat(result.exit()).isEqualTo(64);
+    }
+
     @ParameterizedTest
     @CsvSource({"3.5, 3.6", "3.6, 3.7"})
     void upgradesLocalEtcdUnderFaultsAtItsSteps(String from, String to) throws Exception {

@@ -37,6 +37,12 @@ public interface ContainerControl {
     /** Pulls an image that the engine lacks. Returns why nodes cannot run it, with a hint, or empty if they can. */
     Optional<String> imageUnsupportedReason(String image);
 
+    /** Returns the digest of an image's content, or empty if the engine lacks the image. */
+    Optional<String> imageId(String image);
+
+    /** Selects the image with which nodes that are added during the run start next, if any can be added. */
+    void useForAddedNodes(String image);
+
     /** Asks the engine about a node's current container, whether or not that is running. */
     Container inspect(Node node);
 

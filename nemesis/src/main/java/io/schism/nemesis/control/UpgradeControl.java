@@ -70,7 +70,8 @@ public interface UpgradeControl {
         default void installOnAddedNodes(Build build) {}
 
         /**
-         * Undoes {@link #prepare}, after the last node has changed or before the first one changes back. Idempotent.
+         * Undoes {@link #prepare}, after the last node has changed or before the first one changes back. In the first
+         * case, also waits for what the cluster then does by itself, such as migrating its data. Idempotent.
          *
          * @throws io.schism.nemesis.FaultException if that fails; the call can be retried
          */

@@ -20,6 +20,7 @@ public final class SimulatedContainers implements ContainerControl {
     private final SimulatedProcesses processes;
     private final Map<Node, Container> containers = new HashMap<>();
     private final Map<Node, List<String>> names = new HashMap<>();
+    private Optional<String> addedImage = Optional.empty();
     private int created;
     private boolean fixed;
     private boolean stale;
@@ -69,6 +70,21 @@ public final class SimulatedContainers implements ContainerControl {
     @Override
     public Optional<String> imageUnsupportedReason(String image) {
         return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> imageId(String image) {
+        return Optional.of("sha256:" + image);
+    }
+
+    @Override
+    public synchronized void useForAddedNodes(String image) {
+        addedImage = Optional.of(image);
+    }
+
+    /** Returns the image that has been selected for added nodes. */
+    public synchronized Optional<String> addedImage() {
+        return addedImage;
     }
 
     @Override

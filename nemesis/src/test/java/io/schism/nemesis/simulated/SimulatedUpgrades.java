@@ -16,6 +16,7 @@ public final class SimulatedUpgrades implements UpgradeControl, UpgradeControl.S
     private volatile Optional<String> image = Optional.empty();
     private volatile Predicate<Node> servesOnTarget = node -> true;
     private volatile Runnable preparation = () -> {};
+    private volatile Runnable conclusion = () -> {};
     private volatile Optional<String> noRollback = Optional.empty();
 
     public void useImage(String target) {
@@ -29,6 +30,10 @@ public final class SimulatedUpgrades implements UpgradeControl, UpgradeControl.S
 
     public void onPrepare(Runnable step) {
         preparation = step;
+    }
+
+    public void onConclude(Runnable step) {
+        conclusion = step;
     }
 
     public void ruleOutRollback(String reason) {
@@ -88,5 +93,6 @@ public final class SimulatedUpgrades implements UpgradeControl, UpgradeControl.S
     @Override
     public void conclude() {
         calls.add("conclude");
+        conclusion.run();
     }
 }

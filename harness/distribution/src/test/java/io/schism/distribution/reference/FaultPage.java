@@ -51,7 +51,7 @@ final class FaultPage {
             ## Choosing faults
 
             [`--faults`](commands.md#schism-test) takes a list such as `partition,kill@leader,disk:full@follower`. Without a variant, Schism chooses among those that the intensity allows.
-            Naming a variant that is unavailable on this machine is an error; `all` skips and reports it.
+            Naming an unavailable variant is an error; `all` skips and reports it.
 
             `--intensity`, `--fault-interval`, `--targets` and `--keep-quorum` adjust a random schedule, and cannot be combined with `--plan`. With any of these options, the workload `store` does not default to [targeted faults](../concepts/faults.md#targeted-faults).
             """;
@@ -88,7 +88,7 @@ final class FaultPage {
             EVENTS
             ## Upgrades
 
-            `--set upgrade-to` names the other build: an image with `--compose` or `--image`, and otherwise a `--binary` of etcd or Kafka. This plan upgrades and rolls back:
+            `--set upgrade-to` names an image with `--compose` or `--image`, otherwise an etcd or Kafka `--binary`. This plan upgrades and rolls back:
 
             ```yaml
             plan:
@@ -96,7 +96,7 @@ final class FaultPage {
               - {fault: upgrade:rolling, hold: 2s, on: {event: upgrade}, parameters: {endsRun: true}}
             ```
 
-            Each node is replaced, or restarted after SIGTERM, once all nodes serve and have a leader. `hold` starts after the last one, even past `--time-limit`. A node fails the run if it exits, or does not serve without other faults for `--ready-timeout` (at least 30 s and ten election timeouts). `faults.jsonl` records each node's downtime.
+            Each node is replaced, or restarted after SIGTERM, once all serve and have a leader. `hold` starts after the last, even past `--time-limit`. A node fails the run if it exits, or does not serve without other faults for `--ready-timeout` (at least 30 s and ten election timeouts), plus the time that peers cache addresses. `upgrade:mix` changes back without waiting. `faults.jsonl` records downtimes.
 
             etcd's downgrade needs the root role. Kafka keeps its `metadata.version`.
 

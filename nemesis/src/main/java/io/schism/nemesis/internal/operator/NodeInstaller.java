@@ -32,6 +32,13 @@ record NodeInstaller(Controls controls, UpgradeControl upgrades) {
         });
     }
 
+    /** Selects the build of the nodes that other faults add from now on. */
+    void installOnAddedNodes(Build build) {
+        upgrades.steps().installOnAddedNodes(build);
+        image(controls.nodes().getFirst(), build)
+                .ifPresent(image -> containers().useForAddedNodes(image));
+    }
+
     /** Throws a {@link FaultException} if the engine, or the node itself, says that it runs another build. */
     void require(Node node, Build build) {
         image(node, build).ifPresent(expected -> {

@@ -70,7 +70,6 @@ record RollingUpgrade(List<Node> order, Duration gap, VersionChange change, Cont
     @Override
     public Procedure inject() {
         controls.sharedBuilds().begin(change.to());
-        UpgradeControl.Steps steps = controls.get(Control.VERSIONS).steps();
         return new Procedure() {
             @Override
             public void carryOut(Surroundings run) {
@@ -81,8 +80,8 @@ record RollingUpgrade(List<Node> order, Duration gap, VersionChange change, Cont
                         ended = true;
                         return;
                     }
-                    steps.installOnAddedNodes(change.to());
-                    if (change.change(order, gap, run) && change.whenHealthy(run, steps::conclude)) {
+                    change.includeAddedNodes();
+                    if (change.change(order, gap, run) && change.conclude(run)) {
                         controls.sharedBuilds().end(change.to());
                         ended = true;
                     }

@@ -111,6 +111,21 @@ final class VersionChange {
         return true;
     }
 
+    /** Has the system finish a change of all nodes, and returns whether it has. Until then, the change is incomplete. */
+    boolean conclude(Surroundings run) {
+        outcome = Outcome.INCOMPLETE;
+        if (!whenHealthy(run, upgrades.steps()::conclude)) {
+            return false;
+        }
+        outcome = Outcome.COMPLETED;
+        return true;
+    }
+
+    /** Gives the new build to the nodes that other faults add from now on. */
+    void includeAddedNodes() {
+        installer.installOnAddedNodes(to);
+    }
+
     private void restart(Node node, Surroundings run) {
         announce(Step.STOPPING, node, node + " is about to stop for the " + describe());
         long stoppedAt = run.now();
@@ -127,7 +142,7 @@ final class VersionChange {
     }
 
     /** Runs a step once the cluster is healthy, and again if it fails beside another fault. */
-    boolean whenHealthy(Surroundings run, Runnable step) {
+    private boolean whenHealthy(Surroundings run, Runnable step) {
         while (awaitHealthy(run)) {
             long start = run.now();
             try {

@@ -90,7 +90,7 @@ final class FaultRun implements Runnable {
     /** When the injection should start, relative to the start of the run. */
     private volatile Duration due;
 
-    private @Nullable ArmedTrigger starting;
+    private volatile @Nullable ArmedTrigger starting;
     private @Nullable ArmedTrigger ending;
 
     FaultRun(
@@ -144,6 +144,11 @@ final class FaultRun implements Runnable {
     /** Returns whether the fault was healed, has failed or was skipped. Thread-safe. */
     boolean ended() {
         return ended;
+    }
+
+    /** Returns whether the event that starts the fault has occurred. Thread-safe. */
+    boolean triggerFired() {
+        return Optional.ofNullable(starting).flatMap(ArmedTrigger::occurrence).isPresent();
     }
 
     /** Waits until the fault has taken effect, has failed or was skipped. Thread-safe. */

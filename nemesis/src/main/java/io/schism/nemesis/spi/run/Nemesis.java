@@ -59,7 +59,7 @@ public final class Nemesis implements AutoCloseable {
     private final Map<Integer, CountDownLatch> releases = new ConcurrentHashMap<>();
 
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
-    private final List<FaultRun> finales = new CopyOnWriteArrayList<>();
+    private final Finales finales;
     private int lastId;
 
     /**
@@ -87,6 +87,7 @@ public final class Nemesis implements AutoCloseable {
         this.catalog = catalog;
         this.controls = controls;
         this.options = options;
+        this.finales = new Finales(catalog);
         this.events = new FaultEvents(catalog, clock, listener);
         this.starting = new StartingNodes(controls, options.injectTimeout());
         this.healer = new FaultHealer(controls, options, activeFaults, events, starting);
@@ -125,6 +126,7 @@ public final class Nemesis implements AutoCloseable {
                 delay = now().minus(fault.at());
                 var _ = dispatch(fault, options, obstacle);
             }
+            finales.complete();
         });
     }
 
@@ -199,9 +201,9 @@ public final class Nemesis implements AutoCloseable {
         return stopping.getCount() == 0;
     }
 
-    /** Returns whether a fault that {@linkplain PlannedFault#ENDS_RUN ends the run} is over. Thread-safe. */
+    /** Returns whether a fault that {@linkplain PlannedFault#ENDS_RUN ends the run} is over, or cannot start. Thread-safe. */
     public boolean finished() {
-        return finales.stream().anyMatch(FaultRun::ended);
+        return finales.over();
     }
 
     /** Returns whether a fault that {@link #inject} returned has yet to end. Thread-safe. */
@@ -348,6 +350,7 @@ public final class Nemesis implements AutoCloseable {
         Optional<String> skipped = stoppedBefore(fault.at()) ? Optional.of(ENDED_FIRST) : obstacle.get();
         if (skipped.isPresent()) {
             events.skipped(fault, fault.label(), List.of(), skipped.get());
+            finales.skip(fault);
             return Optional.empty();
         }
         FaultRun run = new FaultRun(fault, catalog, controls, timeouts, activeFaults, events, healer, stopping);
@@ -359,9 +362,7 @@ public final class Nemesis implements AutoCloseable {
         fault.on()
                 .filter(trigger -> trigger.get(Trigger.NODE).equals(Trigger.NODE.defaultValue()))
                 .ifPresent(run::arm);
-        if (fault.get(PlannedFault.ENDS_RUN)) {
-            finales.add(run);
-        }
+        finales.add(fault, run);
         launch("nemesis fault " + fault.id(), run);
         return Optional.of(run);
     }

@@ -66,8 +66,10 @@ class RollingUpgradeTest {
 
         assertThat(carryOut().verified()).isTrue();
         assertThat(images()).containsOnly("store:2");
+        assertThat(cluster.containers().addedImage()).contains("store:2");
         assertThat(carryOut().verified()).isTrue();
         assertThat(images()).containsOnly(SimulatedContainers.IMAGE);
+        assertThat(cluster.containers().addedImage()).contains(SimulatedContainers.IMAGE);
     }
 
     @Test
@@ -226,6 +228,39 @@ class RollingUpgradeTest {
                 .singleElement()
                 .extracting(FaultEvent::name)
                 .isEqualTo("pause " + rollback.members().get(1).node());
+    }
+
+    @Test
+    void planEndsIfTheUpgradeThatItsRollbackAwaitsIsSkipped() {
+        controls.sharedBuilds().abandon();
+        long start = System.nanoTime();
+        Plan plan = new Plan(List.of(
+                planned(1, "upgrade", "rolling", Map.of(), Optional.empty()),
+                planned(
+                        2,
+                        "upgrade",
+                        "rolling",
+                        Map.of("endsRun", "true"),
+                        Optional.of(new Trigger("upgrade", Map.of())))));
+
+        try (Nemesis nemesis =
+                new Nemesis(FaultCatalog.standard(), controls, () -> System.nanoTime() - start, event -> {})) {
+            nemesis.start(plan);
+            assertThat(Deadline.after(Duration.ofSeconds(20)).await(nemesis::finished, Duration.ofMillis(1)))
+                    .isTrue();
+        }
+        assertThat(upgrades.calls()).isEmpty();
+    }
+
+    @Test
+    void isIncompleteIfTheClusterDoesNotFinishTheChange() {
+        upgrades.onConclude(() -> {
+            throw new FaultException("not all members have migrated");
+        });
+        Procedure procedure = upgrade().inject();
+
+        assertThatThrownBy(() -> procedure.carryOut(run)).hasMessage("not all members have migrated");
+        assertThat(rollout(procedure.verify()).outcome()).isEqualTo(Outcome.INCOMPLETE);
     }
 
     private static PlannedFault planned(

@@ -50,6 +50,14 @@ public interface UpgradePaths {
     }
 
     /**
+     * Returns why a run with these options cannot roll back although the versions allow it, as when its user lacks a
+     * right. The settings include those that the trial start of a Compose file has found.
+     */
+    default Optional<String> rollbackDeniedReason(String from, String to, SystemOptions options) {
+        return Optional.empty();
+    }
+
+    /**
      * Runs two builds whose options have the same settings, to ask them about the flags.
      *
      * @param deployed the flags of the user's own servers, of which the settings may lack some

@@ -28,8 +28,14 @@ final class RunBuilds implements UpgradeControl {
                 .filter(any -> configuration.placement() == Placement.CONTAINERS);
         this.target = Optional.ofNullable(configuration.settings().get(Upgrades.TO))
                 .map(Secrets::reveal)
-                .filter(build -> !build.isBlank());
+                .filter(build -> !build.isBlank() && !isDefault(configuration, build));
         this.steps = system instanceof Upgrades own ? own.upgrades(environment, configuration.placement()) : Steps.NONE;
+    }
+
+    /** A system's default, such as {@code newest}, names no build: it leaves the choice to the system. */
+    private static boolean isDefault(RunConfiguration configuration, String target) {
+        return configuration.system().parameters().stream()
+                .anyMatch(setting -> setting.name().equals(Upgrades.TO) && target.equals(setting.defaultValue()));
     }
 
     @Override
@@ -54,7 +60,20 @@ final class RunBuilds implements UpgradeControl {
         Optional<ContainerControl> containers = environment.containers();
         return containers.isEmpty()
                 ? Optional.of("Schism cannot replace these containers; use --compose")
-                : containers.get().unsupportedReason().or(() -> containers.get().imageUnsupportedReason(target.get()));
+                : containers
+                        .get()
+                        .unsupportedReason()
+                        .or(() -> containers.get().imageUnsupportedReason(target.get()))
+                        .or(() -> sameContent(containers.get(), target.get()));
+    }
+
+    /** A tag that is stale on this machine may name the image under test. */
+    private Optional<String> sameContent(ContainerControl containers, String image) {
+        Optional<String> id = containers.imageId(image);
+        return initialImage
+                .filter(initial -> id.isPresent() && id.equals(containers.imageId(initial)))
+                .map(initial -> "--set " + Upgrades.TO + " names " + image + ", which is the same image as " + initial
+                        + "; pull or build it again, or choose another image");
     }
 
     /** Two images of one version, such as a release and a patched build, go by their names. */

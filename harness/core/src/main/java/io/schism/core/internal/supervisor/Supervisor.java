@@ -95,7 +95,10 @@ public final class Supervisor implements AutoCloseable {
     private final ScheduledExecutorService sampler =
             Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-load"));
     private final Set<Node> lostMembers = ConcurrentHashMap.newKeySet();
-    private final Set<Node> crashed = ConcurrentHashMap.newKeySet();
+
+    /** The nodes that have crashed and not been ready since, with the build that an upgrade had given them. */
+    private final Map<Node, Optional<String>> crashed = new ConcurrentHashMap<>();
+
     private final AtomicLong restarts = new AtomicLong();
 
     /** The nodes that have exited and not been ready since, with their unexcused exits. Confined to the inspector. */
@@ -164,7 +167,9 @@ public final class Supervisor implements AutoCloseable {
         List<Node> recovering = List.copyOf(attempts.keySet());
         if (!recovering.isEmpty()) {
             recovering.forEach(this::restart);
-            attempts.keySet().removeAll(ready(recovering, PROBE_TIMEOUT));
+            Set<Node> recovered = ready(recovering, PROBE_TIMEOUT);
+            attempts.keySet().removeAll(recovered);
+            crashed.keySet().removeAll(recovered);
         }
     }
 
@@ -248,7 +253,11 @@ public final class Supervisor implements AutoCloseable {
 
     private void recordFailure(SystemFailure kind, ExitDiagnosis diagnosis, long time, String message) {
         String node = diagnosis.exit().node().name();
-        crashed.add(diagnosis.exit().node());
+        if (diagnosis.exit().companion().isEmpty()) {
+            crashed.put(
+                    diagnosis.exit().node(),
+                    controls.sharedBuilds().installed(diagnosis.exit().node()));
+        }
         int limit = kind == SystemFailure.CRASH ? MAX_REPEATS : 1;
         if (repeats.merge(List.of(node, kind.id(), diagnosis.signature()), 1, Integer::sum) <= limit) {
             Incident.NodeFacts facts =
@@ -275,9 +284,9 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Returns whether an exit of the node has been recorded as a failure. */
+    /** Returns whether the node has not been ready since a recorded crash of the build that it has now. */
     boolean hasCrashed(Node node) {
-        return crashed.contains(node);
+        return controls.sharedBuilds().installed(node).equals(crashed.get(node));
     }
 
     /** Returns a clause that names the node's build if a fault has changed that, or else nothing. */

@@ -22,6 +22,12 @@ public record UpgradeReferee(Supervisor supervisor, RecoveryCheck check, Duratio
 
     @Override
     public boolean stalled(List<Node> nodes, Duration waited) {
-        return nodes.stream().anyMatch(supervisor::hasCrashed) || check.stalledInUpgrade(nodes, waited);
+        List<Node> unexplained =
+                nodes.stream().filter(node -> !supervisor.hasCrashed(node)).toList();
+        boolean crashed = unexplained.size() < nodes.size();
+        if (crashed && unexplained.isEmpty()) {
+            return true; // the supervisor has recorded each failure
+        }
+        return check.stalledInUpgrade(unexplained, waited) || crashed;
     }
 }

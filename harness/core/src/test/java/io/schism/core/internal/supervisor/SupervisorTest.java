@@ -79,6 +79,32 @@ class SupervisorTest {
     }
 
     @Test
+    void aCrashExplainsAStallOnlyUntilTheNodeIsReady() {
+        cluster.panic(N2);
+        supervisor.inspect();
+
+        assertThat(supervisor.hasCrashed(N2)).isFalse();
+    }
+
+    @Test
+    void aCrashExplainsOnlyTheStallOfItsOwnNodeAndBuild() {
+        cluster.hung.add(N1);
+        cluster.unstartable.add(N2);
+        cluster.panic(N2);
+        supervisor.inspect();
+        recordLoad(0);
+        RecoveryCheck check = new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun());
+        UpgradeReferee referee = new UpgradeReferee(supervisor, check, Duration.ZERO, () -> false);
+
+        assertThat(referee.stalled(List.of(N1, N2), Duration.ZERO)).isTrue();
+        assertThat(file).content().contains("n1 did not serve").doesNotContain("n2 did not serve");
+
+        cluster.controls.sharedBuilds().installed(N2, "store:2");
+
+        assertThat(supervisor.hasCrashed(N2)).isFalse();
+    }
+
+    @Test
     void aLinkageErrorIsNoCrashAndHidesNoneOfAnotherNode() {
         cluster.exit(N1, 1, false, """
                 Exception in thread "main" java.lang.NoClassDefFoundError: lib/Extra

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Creates the containers of initial and added nodes, and recreates a container when its image or command line changes.
  * The node keeps its sidecar and its data. Thread-safe, provided that each node has one operation at a time.
  */
-final class ContainerProvisioning implements Provisioning {
+final class ContainerProvisioning implements Provisioning, ContainerReplacement.Owner {
     private final DockerEnvironment environment;
     private final DockerOptions options;
     private final ContainerFactory factory;
@@ -48,6 +48,7 @@ final class ContainerProvisioning implements Provisioning {
     private Deadline nextStart = Deadline.after(Duration.ZERO);
 
     private volatile @Nullable Launcher launcher;
+    private volatile Optional<String> addedImage = Optional.empty();
 
     /**
      * Creates the provisioning control of a Docker environment.
@@ -100,8 +101,18 @@ final class ContainerProvisioning implements Provisioning {
         return true;
     }
 
-    /** See {@link io.schism.nemesis.control.ContainerControl#replace}. */
-    void replace(Node node, Optional<String> image) {
+    @Override
+    public void useForAddedNodes(String image) {
+        addedImage = Optional.of(image);
+    }
+
+    /** Returns the image that an upgrade has selected for a node, if that is an added one. */
+    private Optional<String> imageIfAdded(Node node) {
+        return addedImage.filter(any -> !environment.nodes().contains(node));
+    }
+
+    @Override
+    public void replace(Node node, Optional<String> image) {
         image.ifPresent(name -> images.put(node, name));
         ContainerSpec spec = spec(node, launcherFor(node));
         specs.remove(node);
@@ -124,6 +135,7 @@ final class ContainerProvisioning implements Provisioning {
         Optional<String> installed = current instanceof Packaged packaged ? packaged.image(node) : Optional.empty();
         String image = Optional.ofNullable(images.get(node))
                 .or(() -> installed)
+                .or(() -> imageIfAdded(node))
                 .or(() -> options.images()
                         .map(built -> built.apply(localLaunch.command().get(0))))
                 .orElse(options.image());
@@ -217,8 +229,10 @@ final class ContainerProvisioning implements Provisioning {
     @Override
     public String run(Node node, Path file, Function<String, List<String>> command) {
         LaunchSpec inImage = options.inImage().apply(new LaunchSpec(command.apply("/" + file.getFileName()), Map.of()));
-        String image =
-                Optional.ofNullable(specs.get(node)).map(ContainerSpec::image).orElse(options.image());
+        String image = Optional.ofNullable(specs.get(node))
+                .map(ContainerSpec::image)
+                .or(() -> imageIfAdded(node))
+                .orElse(options.image());
         return factory.runOnce(node, image, inImage.command(), List.of(file));
     }
 

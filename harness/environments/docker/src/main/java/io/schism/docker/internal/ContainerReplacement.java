@@ -62,6 +62,9 @@ final class ContainerReplacement implements ContainerControl, AutoCloseable {
         /** Runs the hooks that precede a stop, which may also stop the container. Called with the node's lock. */
         default void beforeStop(Node node) {}
 
+        /** See {@link ContainerControl#useForAddedNodes}. */
+        default void useForAddedNodes(String image) {}
+
         /** See {@link ContainerControl#replace}. Called with the lock of the node, which is dead. */
         void replace(Node node, Optional<String> image);
     }
@@ -92,6 +95,16 @@ final class ContainerReplacement implements ContainerControl, AutoCloseable {
         } catch (EnvironmentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    @Override
+    public Optional<String> imageId(String image) {
+        return Optional.of(image).filter(engine::contains).map(engine::imageId);
+    }
+
+    @Override
+    public void useForAddedNodes(String image) {
+        owner.get().useForAddedNodes(image);
     }
 
     @Override

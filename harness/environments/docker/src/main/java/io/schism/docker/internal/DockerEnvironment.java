@@ -125,7 +125,7 @@ public final class DockerEnvironment extends ContainerEnvironment {
     /** The nodes know each other by address, so a new container keeps the sidecar. */
     @Override
     ContainerReplacement.Owner replacer() {
-        return containers::replace;
+        return containers;
     }
 
     @Override

@@ -370,6 +370,11 @@ public final class EtcdProvider
         return EtcdUpgradePath.rollbackUnsupportedReason(version(from), version(to));
     }
 
+    @Override
+    public Optional<String> rollbackDeniedReason(String from, String to, SystemOptions options) {
+        return EtcdUpgradePath.rollbackDeniedReason(version(from), version(to), options.settings());
+    }
+
     private static EtcdVersion version(String reported) {
         return EtcdVersion.tryParse(reported).orElseThrow();
     }

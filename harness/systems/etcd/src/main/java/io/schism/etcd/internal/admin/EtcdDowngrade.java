@@ -34,6 +34,10 @@ import shaded.schism.io.grpc.protobuf.ProtoUtils;
  * numbers in {@code rpc.proto}.
  */
 public final class EtcdDowngrade {
+    /** Why a user with one prefix cannot roll back. */
+    static final String NEEDS_ROOT =
+            "a downgrade needs etcd's root role; give such a user in ETCDCTL_USER or ETCDCTL_CERT";
+
     private static final int ENABLE = 1;
     private static final int CANCEL = 2;
     private static final int STORAGE_VERSION = 11;
@@ -79,9 +83,7 @@ public final class EtcdDowngrade {
 
     /** Returns why the user cannot ask for a downgrade, or empty if that is possible. */
     Optional<String> unsupportedReason() {
-        return confined.getAsBoolean()
-                ? Optional.of("a downgrade needs etcd's root role; give such a user in ETCDCTL_USER or ETCDCTL_CERT")
-                : Optional.empty();
+        return confined.getAsBoolean() ? Optional.of(NEEDS_ROOT) : Optional.empty();
     }
 
     /** Adds time for an election, and for a proposal that was lost in it. */
@@ -103,19 +105,42 @@ public final class EtcdDowngrade {
             }
             return true;
         });
-        Map<Node, String> storageVersions = Polling.until(
-                versions -> versions.size() == operator.sites().size()
-                        && versions.values().stream().allMatch(version -> version.startsWith(minor + ".")),
-                this::storageVersions,
-                POLL_INTERVAL,
-                allowingForElection(MIGRATION_TIMEOUT));
-        if (storageVersions.size() < operator.sites().size()
-                || !storageVersions.values().stream().allMatch(version -> version.startsWith(minor + "."))) {
+        Map<Node, String> storageVersions = awaitStorage(minor, MIGRATION_TIMEOUT);
+        if (!migrated(storageVersions, minor)) {
             FaultException failure = new FaultException("not all members are ready for a downgrade to " + minor
                     + "; their storage versions are " + storageVersions);
             FaultException.rollBack(failure, this::cancel);
             throw failure;
         }
+    }
+
+    /**
+     * Waits until members that all run a new minor version have migrated their storage to it. They do so once the leader
+     * has raised the cluster version, some seconds after the last of them has started.
+     *
+     * @throws FaultException if a member does not migrate in time
+     */
+    void awaitUpgrade(EtcdVersion target) {
+        String minor = target.major() + "." + target.minor();
+        Map<Node, String> storageVersions = awaitStorage(minor, REQUEST_TIMEOUT.plus(MIGRATION_TIMEOUT));
+        if (!migrated(storageVersions, minor)) {
+            throw new FaultException(
+                    "not all members have migrated to " + minor + "; their storage versions are " + storageVersions);
+        }
+    }
+
+    private Map<Node, String> awaitStorage(String minor, Duration timeout) {
+        return Polling.until(
+                versions -> migrated(versions, minor),
+                this::storageVersions,
+                POLL_INTERVAL,
+                allowingForElection(timeout));
+    }
+
+    /** Members may refuse their status to a user without the root role. */
+    private boolean migrated(Map<Node, String> storageVersions, String minor) {
+        return (storageVersions.size() == operator.sites().size() || confined.getAsBoolean())
+                && storageVersions.values().stream().allMatch(version -> version.startsWith(minor + "."));
     }
 
     /**

@@ -37,6 +37,14 @@ public final class EtcdUpgradePath {
         return EtcdUpgrades.obstacle(to, from);
     }
 
+    /** Returns why a run that keeps to a prefix cannot undo an upgrade. A patch release needs no downgrade. */
+    public static Optional<String> rollbackDeniedReason(
+            EtcdVersion from, EtcdVersion to, Map<String, String> settings) {
+        return settings.containsKey(EtcdSettings.PREFIX.name()) && from.minor() < to.minor()
+                ? Optional.of(EtcdDowngrade.NEEDS_ROOT)
+                : Optional.empty();
+    }
+
     /** Runs both releases, to ask each about the flags. */
     public static Flags flags(SystemOptions older, SystemOptions newer, List<String> deployed) {
         EtcdRelease from = EtcdRelease.of(older);

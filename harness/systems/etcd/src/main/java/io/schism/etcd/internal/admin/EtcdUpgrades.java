@@ -31,6 +31,9 @@ public final class EtcdUpgrades implements UpgradeControl.Steps {
     private @Nullable Target target;
     private volatile boolean downgrading;
 
+    /** The release to which the current change raises the storage version, which etcd has since 3.6. */
+    private volatile Optional<EtcdRelease> migrating = Optional.empty();
+
     /** The release to change to, or else why there is none. */
     private record Target(Optional<EtcdRelease> release, String missing) {}
 
@@ -159,6 +162,8 @@ public final class EtcdUpgrades implements UpgradeControl.Steps {
 
     @Override
     public void prepare(Build build) {
+        migrating = Optional.of(release(build))
+                .filter(next -> isDowngrade(build.other()) && next.version().atLeast(3, 6));
         if (isDowngrade(build)) {
             downgrading = true;
             downgrade.enable(release(build).version());
@@ -178,7 +183,7 @@ public final class EtcdUpgrades implements UpgradeControl.Steps {
 
     /**
      * Cancels any downgrade. The leader would end it itself only after seeing all members on the target version, and
-     * the next upgrade may start before that.
+     * the next upgrade may start before that. After an upgrade of all members, waits for their migration.
      */
     @Override
     public void conclude() {
@@ -186,5 +191,11 @@ public final class EtcdUpgrades implements UpgradeControl.Steps {
             downgrade.cancel();
             downgrading = false;
         }
+        migrating
+                .filter(next -> operator.environment().nodes().stream()
+                        .map(roster::release)
+                        .allMatch(next::equals))
+                .ifPresent(next -> downgrade.awaitUpgrade(next.version()));
+        migrating = Optional.empty();
     }
 }
