@@ -26,7 +26,7 @@ class DeletionTest {
             "SystemCalls",
             // These run as a node, in the directory that it was given.
             "SnapshotGuard",
-            "Rehearsal");
+            "WarmupCluster");
 
     /** Each of these reads the record that accounts for the files. */
     private static final Set<String> MAY_LIST = Set.of("TemporaryDirectory", "OwnedRun", "NodeData", "RemoteShards");

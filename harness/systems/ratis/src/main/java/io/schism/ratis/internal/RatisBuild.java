@@ -8,7 +8,7 @@ import io.schism.base.spi.linkage.LinkageLog;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.Subprocess;
 import io.schism.checkers.UsageException;
-import io.schism.ratis.spi.node.Rehearsal;
+import io.schism.ratis.spi.node.WarmupCluster;
 import java.io.File;
 import java.io.IOException;
 import java.net.JarURLConnection;
@@ -242,7 +242,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
             try {
                 List<String> command = new ArrayList<>(RatisSystem.JVM);
                 command.addAll(List.of("-XX:ArchiveClassesAtExit=" + archive, "-Xlog:cds*=off"));
-                command.addAll(List.of(Rehearsal.class.getName(), scratch.toString()));
+                command.addAll(List.of(WarmupCluster.class.getName(), scratch.toString()));
                 ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
                 JvmOptions.withoutInherited(builder);
                 builder.environment().put("CLASSPATH", classPath);

@@ -64,7 +64,7 @@ public final class RatisNode implements Closeable {
                         .toList(),
                 task -> new Thread(task, "arguments").start());
         try {
-            Rehearsal.run(scratch, input::isDone);
+            WarmupCluster.run(scratch, input::isDone);
         } catch (IOException | RuntimeException e) {
             // The node only starts more slowly.
         }

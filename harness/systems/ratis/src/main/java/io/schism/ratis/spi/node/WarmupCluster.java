@@ -29,14 +29,14 @@ import org.apache.ratis.util.TimeDuration;
  * Runs a group of two inside this JVM, and stops it again. This loads and compiles the code of a spare node, and shows
  * whether a build of Ratis links with the node.
  */
-public final class Rehearsal {
+public final class WarmupCluster {
     private static final String HOST = "127.0.0.1";
     private static final String NOWHERE = HOST + ":1";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final int WRITES = 5;
 
-    private Rehearsal() {}
+    private WarmupCluster() {}
 
     /**
      * Rehearses in the directory of the only argument, and fails if a class or method is missing. Any other failure is
