@@ -152,16 +152,22 @@ final class RehearsalFaults implements FaultSource {
         nemesis.start(plan());
     }
 
-    /** Each change must be exercised and, under faults, one of those that accompany it. */
+    /** Each change must be exercised and, under faults, each fault that accompanies it. */
     @Override
     public Optional<Missing> missing(NemesisSummary summary) {
         return planned.stream()
                 .flatMap(change -> Stream.concat(
                         lacking("the " + change.name, List.of(change.rollout), summary).stream(),
-                        lacking("a fault during the " + change.name, change.faults, summary)
-                                .filter(_ -> kind == Rehearsal.UNDER_FAULTS)
-                                .stream()))
+                        lackingFaults(change, summary)))
                 .findFirst();
+    }
+
+    private Stream<Missing> lackingFaults(Change change, NemesisSummary summary) {
+        String during = " during the " + change.name;
+        return kind == Rehearsal.UNDER_FAULTS && change.faults.isEmpty()
+                ? lacking("a fault" + during, List.of(), summary).stream()
+                : change.faults.stream()
+                        .flatMap(fault -> lacking(fault.label() + during, List.of(fault), summary).stream());
     }
 
     private static Optional<Missing> lacking(String name, List<PlannedFault> faults, NemesisSummary summary) {

@@ -49,13 +49,13 @@ class RehearsalFaultsTest {
     }
 
     @Test
-    void needsEachChangeAndAFaultDuringIt() {
+    void needsEachChangeAndEachFaultDuringIt() {
         RehearsalFaults source = prepared(Rehearsal.UNDER_FAULTS, true, 3);
 
         assertThat(missingWithout(source)).isEmpty();
-        assertThat(missingWithout(source, 2, 6)).isEmpty();
+        assertThat(missingWithout(source, 6)).contains("kill@one during the rollback");
         assertThat(missingWithout(source, 4)).contains("the rollback");
-        assertThat(missingWithout(source, 2, 3)).contains("a fault during the upgrade");
+        assertThat(missingWithout(source, 2).orElseThrow()).endsWith("@leader during the upgrade");
     }
 
     private static Optional<String> missingWithout(RehearsalFaults source, Integer... ids) {

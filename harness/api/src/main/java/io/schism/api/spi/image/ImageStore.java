@@ -13,6 +13,9 @@ import java.util.function.Consumer;
 
 /** The images that Schism builds from local programs, as {@code doctor --images} manages them. Thread-safe. */
 public interface ImageStore {
+    /** Starts the name of each image that is built for a service of a Compose file. */
+    String COMPOSE_BUILD = "schism/compose:";
+
     /** An environment provider that builds images, from local programs or from a Compose file. */
     interface Provider {
         /**

@@ -18,6 +18,7 @@ import io.schism.api.system.Membership;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.core.internal.progress.IdleControl;
+import io.schism.core.spi.options.PlanSources;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunFacts;
 import io.schism.core.spi.protocol.ProtocolExtension;
@@ -46,7 +47,6 @@ import io.schism.nemesis.spi.event.NodeReports;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
-import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
@@ -104,11 +104,8 @@ public final class FaultPlanning {
     private FaultSource select() {
         if (configuration.plan().isPresent()) {
             FaultPlan plan = configuration.plan().get();
-            Optional<FaultSource> generated =
-                    plan instanceof FaultPlan.Reference(String name) && name.startsWith(TestSpec.BUILTIN)
-                            ? Rehearsal.source(name.substring(TestSpec.BUILTIN.length()), catalog)
-                            : Optional.empty();
-            return generated.orElseGet(() -> new PlanFile(configuration.plugins(), plan, configuration.timeLimit()));
+            return PlanSources.generated(configuration.plugins(), plan)
+                    .orElseGet(() -> new PlanFile(configuration.plugins(), plan, configuration.timeLimit()));
         }
         if (configuration.targeted()) {
             return scenarios(configuration, catalog)

@@ -53,6 +53,10 @@ public final class PlanFile implements FaultSource {
 
     /** Returns the test that injects a plan. A fault that waits for an event gets the default time limit to do so. */
     public static TestSpec asTest(Plugins plugins, Path file) {
+        FaultPlan named = new FaultPlan.Reference(file.toString());
+        if (PlanSources.generated(plugins, named).isPresent()) {
+            return PlanSources.withRoomForPlan(plugins, TestSpec.EMPTY.withPlan(named));
+        }
         FaultPlan.Inline faults = PlanSources.read(plugins, file);
         Duration limit = faults.plan().faults().stream()
                 .map(fault -> fault.end().plus(fault.on().isPresent() ? TestSpec.EMPTY.get(TestKey.TIME_LIMIT) : TAIL))

@@ -4,6 +4,8 @@ import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.spi.run.FaultSource;
+import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -38,14 +40,22 @@ public final class PlanSources {
                 : (FaultPlan.Inline) plan;
     }
 
+    /** Returns the faults of a built-in plan that has no file, because it is fitted to its cluster. It ends its run. */
+    public static Optional<FaultSource> generated(Plugins plugins, FaultPlan plan) {
+        return plan instanceof FaultPlan.Reference(String name) && name.startsWith(TestSpec.BUILTIN)
+                ? Rehearsal.source(name.substring(TestSpec.BUILTIN.length()), plugins.faults())
+                : Optional.empty();
+    }
+
     /** Lifts the default time limit if a fault of the test's plan {@linkplain PlannedFault#ENDS_RUN ends the run}. */
     public static TestSpec withRoomForPlan(Plugins plugins, TestSpec test) {
         if (test.has(TestKey.TIME_LIMIT) || !test.has(TestKey.PLAN)) {
             return test;
         }
         try {
-            boolean endsRun = read(plugins, test.get(TestKey.PLAN)).plan().faults().stream()
-                    .anyMatch(fault -> fault.get(PlannedFault.ENDS_RUN));
+            boolean endsRun = generated(plugins, test.get(TestKey.PLAN)).isPresent()
+                    || read(plugins, test.get(TestKey.PLAN)).plan().faults().stream()
+                            .anyMatch(fault -> fault.get(PlannedFault.ENDS_RUN));
             return endsRun ? test.with(TestKey.TIME_LIMIT, UPPER_BOUND) : test;
         } catch (InputException e) {
             return test; // the run reports what is wrong with its plan

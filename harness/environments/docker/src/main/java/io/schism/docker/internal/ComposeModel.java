@@ -1,9 +1,9 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
+import io.schism.api.spi.image.ImageStore;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
-import io.schism.linux.spi.image.ImageSpec;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -112,7 +112,7 @@ final class ComposeModel {
     /** Returns a service's image. One that the file builds gets a tag of Schism's, which all runs share. */
     String image(String name) {
         return isBuilt(name)
-                ? ImageSpec.REPOSITORY_PREFIX + "compose:" + DockerCleanup.name(name) + "-"
+                ? ImageStore.COMPOSE_BUILD + DockerCleanup.name(name) + "-"
                         + Integer.toHexString(
                                 service(name).path("build").toString().hashCode())
                 : service(name).path("image").asString("");

@@ -44,16 +44,36 @@ public record RehearsalTally(
                 own.reversed().stream().findFirst().flatMap(last -> doubt(last, gate)));
     }
 
-    /** Returns the new failures of some runs, the worst first. */
+    /** Returns the new failures of some runs that an upgrade can have caused, the worst first. */
     public static List<Finding> newFailures(List<CampaignRun> runs, Gate gate) {
         return runs.stream()
-                .flatMap(run -> gate.decide(run).stream())
+                .flatMap(run -> gate.decide(run).stream()
+                        .filter(finding -> unrelated(finding, run).isEmpty()))
                 .filter(finding -> finding.status() == Status.NEW)
                 .sorted(Finding.WORST_FIRST)
                 .toList();
     }
 
+    /** Returns why a finding, which still fails the campaign, says nothing about the upgrade. */
+    private static Optional<String> unrelated(Finding finding, CampaignRun run) {
+        if (finding.lead().exceedsLimit()) {
+            return Optional.of("exceeded a limit");
+        }
+        return finding.failures().stream().allMatch(failure -> Rollouts.precedesChange(failure, run))
+                ? Optional.of("failed on the older build, before the upgrade")
+                : Optional.empty();
+    }
+
     private static Optional<String> doubt(CampaignRun run, Gate gate) {
+        return gate.decide(run).stream()
+                .filter(finding -> finding.status() == Status.NEW)
+                .flatMap(finding ->
+                        unrelated(finding, run).stream().map(why -> "the last one " + why + ": " + finding.id()))
+                .findFirst()
+                .or(() -> indecision(run, gate));
+    }
+
+    private static Optional<String> indecision(CampaignRun run, Gate gate) {
         return run.inconclusive()
                 ? Optional.of("the last one was inconclusive: " + run.incomplete())
                 : gate.decide(run).stream()

@@ -61,6 +61,29 @@ public record Upgrade(
         return obstacles;
     }
 
+    /**
+     * Returns this upgrade for a deployment whose flags no run can rename or drop, so that a rejected one rules it out.
+     * The older version runs with the file, so what it seems to reject as well was misread.
+     */
+    public Upgrade withFixedFlags() {
+        List<RejectedFlag> removed = rejectedByNewer().stream()
+                .filter(flag -> rejected.stream()
+                        .noneMatch(other ->
+                                other.version().equals(from) && other.flag().equals(flag.flag())))
+                .toList();
+        List<String> obstacles =
+                new Upgrade(from, to, start, settings, noUpgrade, noRollback, flags, removed).obstacles(true);
+        return new Upgrade(
+                from,
+                to,
+                start,
+                settings,
+                String.join("; also, ", obstacles),
+                noRollback,
+                rejected.isEmpty() ? flags : 0,
+                List.of());
+    }
+
     private List<RejectedFlag> rejectedByNewer() {
         return rejected.stream().filter(flag -> flag.version().equals(to)).toList();
     }

@@ -236,7 +236,10 @@ public record UpgradeAnswer(
         if (!stage.failures().isEmpty()) {
             return "failed with "
                     + stage.failures().stream().map(Finding::id).distinct().collect(Collectors.joining(", "))
-                    + (stage.upgrades() == 0 ? "" : "; other runs passed " + counts) + outage;
+                    + (stage.upgrades() == 0 ? "" : "; other runs passed " + counts) + outage
+                    + (stage.kind() == Rehearsal.UNDER_FAULTS
+                            ? "; " + upgrade.from() + " alone was not tried under these faults"
+                            : "");
         }
         if (stage.upgrades() > 0) {
             return counts + " held" + outage;

@@ -1,11 +1,13 @@
 package io.schism.nightly.internal.plan;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.image.ImageStore;
 import io.schism.api.spi.system.UpgradePaths;
 import io.schism.api.spi.system.UpgradePaths.Flags;
 import io.schism.api.spi.system.Upgrades;
 import io.schism.api.system.Database;
 import io.schism.api.system.SystemOptions;
+import io.schism.base.InputException;
 import io.schism.base.spi.text.VersionOrder;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.configuration.FromFile;
@@ -38,10 +40,15 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
      */
     static Optional<BuildPair> of(Plugins plugins, TestSpec target, Consumer<String> progress) {
         if (target.has(TestKey.COMPOSE)) {
-            return reference(target).map(against -> ofCompose(plugins, target, against, progress));
+            return reference(target)
+                    .or(() -> target.find(TestKey.IMAGE)
+                            .filter(_ -> !target.has(TestKey.AGAINST))
+                            .flatMap(image ->
+                                    imageOfCompose(plugins, target, progress).filter(own -> !own.equals(image))))
+                    .map(against -> ofCompose(plugins, target, against, progress));
         }
         if (!target.has(TestKey.FROM)) {
-            return of(plugins, target, List.of(), progress);
+            return of(plugins, target, List.of(), true, progress);
         }
         FromFile.Written file = FromFile.peek(target, plugins);
         TestSpec test = target.with(TestKey.SYSTEM, file.system())
@@ -51,11 +58,11 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
                     TestKey.ENV, plugins.environmentForContainers().name());
         }
         if (test.has(TestKey.AGAINST) || file.image().isEmpty() || file.image().equals(test.find(TestKey.IMAGE))) {
-            return of(plugins, test, file.flags(), progress);
+            return of(plugins, test, file.flags(), true, progress);
         }
         // The file's image runs today, and --image names the next one, or merely a copy that can be pulled here.
         try {
-            return of(plugins, test.with(TestKey.AGAINST, file.image().get()), file.flags(), progress);
+            return of(plugins, test.with(TestKey.AGAINST, file.image().get()), file.flags(), false, progress);
         } catch (UsageException e) {
             progress.accept("no comparison with the file's own image: " + e.getMessage());
             return Optional.empty();
@@ -79,19 +86,52 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
         });
     }
 
-    /** The file's image runs today. Its members show by themselves which of their flags the next one rejects. */
+    private static Optional<String> imageOfCompose(Plugins plugins, TestSpec target, Consumer<String> progress) {
+        return options(plugins, target.without(TestKey.IMAGE), progress).image();
+    }
+
+    /** The file's image runs today, unless the file builds it. */
     private static BuildPair ofCompose(Plugins plugins, TestSpec target, String against, Consumer<String> progress) {
         TestSpec kept = target.withDefault(TestKey.KEEP_SETTINGS, true);
         Function<TestSpec, String> versionOf = test -> versionInImage(plugins, test, progress);
-        BuildPair pair = target.has(TestKey.IMAGE)
-                ? ofImages(kept, against, versionOf)
-                : ofImages(
-                        kept, against, options(plugins, kept, progress).image().orElseThrow(), versionOf);
-        return pair.builds.identical() ? pair : pair.withUpgrade(plugins, Flags.NONE, progress);
+        String own = target.find(TestKey.IMAGE)
+                .or(() -> imageOfCompose(plugins, kept, progress))
+                .orElseThrow();
+        BuildPair pair = target.has(TestKey.IMAGE) || own.startsWith(ImageStore.COMPOSE_BUILD)
+                ? ofImages(kept, own, against, versionOf)
+                : ofImages(kept, against, own, versionOf);
+        return pair.builds.identical()
+                ? pair
+                : pair.withUpgrade(plugins, pair.flagsOfCompose(plugins, progress), progress);
     }
 
+    /** Reads the flags as {@code --from} does, because a member starts despite a variable that it no longer knows. */
+    private Flags flagsOfCompose(Plugins plugins, Consumer<String> progress) {
+        if (!hasTwoVersions()) {
+            return Flags.NONE;
+        }
+        TestSpec file = test.only(key ->
+                        List.of(TestKey.SYSTEM, TestKey.IMAGE, TestKey.AGAINST).contains(key))
+                .with(TestKey.ENV, plugins.environmentForContainers().name())
+                .with(TestKey.FROM, test.get(TestKey.COMPOSE));
+        try {
+            return new BuildPair(file, builds)
+                    .withSettingsOfFile(plugins, _ -> {})
+                    .flags(plugins, FromFile.peek(file, plugins).flags(), progress);
+        } catch (InputException | EnvironmentException e) {
+            progress.accept("flags: not checked: " + e.getMessage());
+            return Flags.NONE;
+        }
+    }
+
+    private Flags flags(Plugins plugins, List<String> deployed, Consumer<String> progress) {
+        return paths(plugins, test)
+                .flags(options(plugins, older(), progress), options(plugins, newer(), progress), deployed);
+    }
+
+    /** The user has {@code named} the reference, or else an image of the same version may be a mere copy of it. */
     private static Optional<BuildPair> of(
-            Plugins plugins, TestSpec target, List<String> deployed, Consumer<String> progress) {
+            Plugins plugins, TestSpec target, List<String> deployed, boolean named, Consumer<String> progress) {
         return reference(target)
                 .flatMap(against -> target.has(TestKey.IMAGE)
                         ? Optional.of(ofImages(target, against, test -> versionInImage(plugins, test, progress)))
@@ -99,15 +139,14 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
                                 .filter(programs -> !programs.builds.released() && programs.hasTwoVersions())
                                 .filter(programs -> programs.canInstall(plugins, progress)))
                 .map(pair -> pair.withSettingsOfFile(plugins, progress))
-                .map(pair -> pair.hasTwoVersions() || pair.hasUnversionedImages()
-                        ? pair.withUpgrade(
-                                plugins,
-                                paths(plugins, target)
-                                        .flags(
-                                                options(plugins, pair.older(), progress),
-                                                options(plugins, pair.newer(), progress),
-                                                deployed),
-                                progress)
+                .map(pair -> pair.hasTwoVersions()
+                                || (pair.hasTwoImages()
+                                        && (named
+                                                || pair.builds
+                                                        .tested()
+                                                        .version()
+                                                        .isEmpty()))
+                        ? pair.withUpgrade(plugins, pair.flags(plugins, deployed, progress), progress)
                         : pair);
     }
 
@@ -197,18 +236,28 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
         return ofImages(target, target.get(TestKey.IMAGE), against, versionOf);
     }
 
-    /** Takes two images in the order of their versions or, if those do not tell, as they are given. */
+    /** Takes two images in the order of their versions, or else of their tags, or else as they are given. */
     private static BuildPair ofImages(
             TestSpec target, String next, String today, Function<TestSpec, String> versionOf) {
         Build ofNext = build(target, next, versionOf);
         Build ofToday = build(target, today, versionOf);
-        return VersionOrder.isOlder(ofNext.version(), ofToday.version())
+        boolean swapped = (ofNext.version().isEmpty() || ofToday.version().isEmpty())
+                ? VersionOrder.isOlder(versionInTag(next), versionInTag(today))
+                : VersionOrder.isOlder(ofNext.version(), ofToday.version());
+        return swapped
                 ? new BuildPair(
                         target.with(TestKey.IMAGE, today).with(TestKey.AGAINST, next),
                         new PinnedBuilds(ofToday, ofNext, next, false, false, ""))
                 : new BuildPair(
                         target.with(TestKey.IMAGE, next).with(TestKey.AGAINST, today),
                         new PinnedBuilds(ofNext, ofToday, today, false, next.equals(today), ""));
+    }
+
+    /** Returns the tag in a form in which a single number is a version too. */
+    private static String versionInTag(String image) {
+        String name = image.replaceFirst("@.*", "").replaceFirst(".*/", "");
+        String tag = name.contains(":") ? name.substring(name.indexOf(':') + 1) : "";
+        return tag.matches("v?\\d{1,6}") ? tag + ".0" : tag;
     }
 
     private static Build build(TestSpec target, String image, Function<TestSpec, String> versionOf) {
@@ -228,8 +277,8 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
         return !builds.tested().version().equals(builds.reference().version());
     }
 
-    private boolean hasUnversionedImages() {
-        return test.has(TestKey.IMAGE) && builds.tested().version().isEmpty() && !builds.identical();
+    private boolean hasTwoImages() {
+        return test.has(TestKey.IMAGE) && !builds.identical();
     }
 
     private BuildPair withUpgrade(Plugins plugins, Flags flags, Consumer<String> progress) {
@@ -245,12 +294,18 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
                 start,
                 Map.of(Upgrades.TO, next),
                 paths.upgradeUnsupportedReason(from, to).orElse(""),
-                paths.rollbackUnsupportedReason(from, to).orElse(""),
+                paths.rollbackUnsupportedReason(from, to)
+                        .or(() -> paths.rollbackDeniedReason(from, to, options(plugins, older(), progress)))
+                        .orElse(""),
                 flags.asked(),
                 flags.rejected());
+        boolean asWritten = test.has(TestKey.COMPOSE);
+        if (asWritten) {
+            upgrade = upgrade.withFixedFlags();
+        }
         upgrade.describeFlags().forEach(clause -> progress.accept("flags: " + clause));
         return new BuildPair(
-                test.withSettings(flags.omissions()),
+                asWritten ? test : test.withSettings(flags.omissions()),
                 new PinnedBuilds(builds.tested(), builds.reference(), builds.against(), false, false, "", upgrade));
     }
 }

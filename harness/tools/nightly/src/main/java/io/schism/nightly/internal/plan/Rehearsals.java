@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 /** Decides which runs of a campaign rehearse an upgrade, and gathers their answer. Stateless. */
 public final class Rehearsals {
     private static final List<String> LIGHT_WORKLOADS = List.of("register", "append");
+    private static final String SNAPSHOTS =
+            "reading the other build's snapshots, unless the nodes take one every few seconds";
 
     private Rehearsals() {}
 
@@ -89,11 +91,9 @@ public final class Rehearsals {
                 upgrade.obstacles(target.keepsSettings()),
                 RehearsalTally.of(Rehearsal.WITHOUT_FAULTS, upgrade, own, gate),
                 RehearsalTally.of(Rehearsal.UNDER_FAULTS, upgrade, own, gate),
-                RehearsalTally.newFailures(ofNewer, gate).stream()
-                        .filter(finding -> !finding.lead().exceedsLimit())
-                        .toList(),
+                RehearsalTally.newFailures(ofNewer, gate),
                 Stream.concat(
-                                Stream.of(past),
+                                Stream.of(past, SNAPSHOTS),
                                 plugins.findSystem(system).stream()
                                         .flatMap(found -> UpgradePaths.of(found).notRehearsed().stream()))
                         .toList(),

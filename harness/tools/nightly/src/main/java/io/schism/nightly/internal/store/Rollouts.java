@@ -3,6 +3,7 @@ package io.schism.nightly.internal.store;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.upgrade.Rollout;
+import io.schism.results.spi.verdict.Failure;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,8 @@ public final class Rollouts {
     private static final String TO = "rollouts.";
     /** The longest unavailability that overlapped a change, in milliseconds. */
     private static final String OUTAGE = "rolloutOutageMs";
+    /** Until when all nodes ran the initial build, in milliseconds since the start of the run. */
+    private static final String UNCHANGED = "unchangedUntilMs";
 
     private Rollouts() {}
 
@@ -39,7 +42,20 @@ public final class Rollouts {
                 .filter(each -> each.fault().family().equals(FaultPeriod.UPGRADE))
                 .flatMap(each -> Stream.ofNullable(each.downtimeMs()))
                 .forEach(millis -> metrics.merge(OUTAGE, millis, Math::max));
+        faults.stream()
+                .flatMap(fault -> Rollout.of(fault).stream())
+                .flatMap(rollout -> rollout.members().stream())
+                .forEach(member -> metrics.merge(UNCHANGED, member.stoppedAt() / 1e6, Math::min));
+        if (faults.stream().noneMatch(fault -> fault.family().equals(FaultPeriod.UPGRADE))) {
+            metrics.put(UNCHANGED, Double.MAX_VALUE);
+        }
         return metrics;
+    }
+
+    /** Returns whether a failure of a rehearsal is known to have occurred before any node was stopped for the upgrade. */
+    public static boolean precedesChange(Failure failure, CampaignRun run) {
+        Long time = failure.timeNanos();
+        return time != null && values(UNCHANGED, List.of(run)).anyMatch(until -> time / 1e6 < until);
     }
 
     /** Returns how often some runs have changed their cluster to a version. */

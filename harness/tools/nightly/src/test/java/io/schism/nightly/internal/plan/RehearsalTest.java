@@ -9,6 +9,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.core.spi.options.PlanSources;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.spi.run.Rehearsal;
@@ -26,6 +27,7 @@ import io.schism.nightly.internal.store.Rollouts;
 import io.schism.nightly.internal.store.RunExecution;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.nightly.internal.store.SampleRuns;
+import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -242,6 +244,68 @@ class RehearsalTest {
 
         assertThat(Rollouts.metrics(OLD, NEW, faults, AvailabilityMetrics.in(null)))
                 .isEqualTo(Map.of("rollouts." + NEW, 1.0));
+    }
+
+    @Test
+    void ordersImagesWithoutVersionsByTheirTags() {
+        TestSpec test = TestSpec.parse("--system ratis --image host:5000/store:9");
+
+        assertThat(BuildPair.ofImages(test, "store:10", _ -> "").builds().against())
+                .isEqualTo("host:5000/store:9");
+        assertThat(BuildPair.ofImages(test, "store:8.1", _ -> "").builds().against())
+                .isEqualTo("store:8.1");
+        assertThat(BuildPair.ofImages(test, "store:main", _ -> "").builds().against())
+                .isEqualTo("store:main");
+    }
+
+    @Test
+    void aRejectedFlagOfAComposeFileRulesThePairOut() {
+        List<RejectedFlag> rejected = List.of(
+                new RejectedFlag(NEW, "--gone", ""),
+                new RejectedFlag(NEW, "--misread", ""),
+                new RejectedFlag(OLD, "--misread", ""));
+        Upgrade upgrade = new Upgrade(OLD, NEW, "", Map.of(), "", "", 2, rejected).withFixedFlags();
+
+        assertThat(upgrade.obstacles(true))
+                .containsExactly("3.7.5 rejects --gone; change your configuration before you upgrade");
+        assertThat(upgrade.describeFlags()).isEmpty();
+    }
+
+    @Test
+    void aFailureBeforeTheFirstMemberStopsFailsTheCampaignButIsNotTheUpgrades() {
+        Failure lost = SampleRuns.LOST;
+        Failure timed = new Failure(
+                lost.checker(),
+                lost.anomaly(),
+                null,
+                "",
+                1,
+                lost.message(),
+                List.of(),
+                2_000_000_000L,
+                false,
+                lost.comparison(),
+                null);
+
+        CampaignReport before =
+                report(target("", ""), rehearsal(WITHOUT_FAULTS, Map.of("unchangedUntilMs", 3000.0), "", timed));
+
+        assertThat(before.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(answer(before).verdict(true)).isEqualTo(Verdict.UNKNOWN);
+        assertThat(answer(before).quiet().doubt().orElseThrow()).contains("before the upgrade");
+
+        CampaignReport after =
+                report(target("", ""), rehearsal(WITHOUT_FAULTS, Map.of("unchangedUntilMs", 1000.0), "", timed));
+
+        assertThat(answer(after).verdict(true)).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
+    void aRehearsalHasRoomToEndByItself() {
+        TestSpec test = TestSpec.EMPTY.withPlan(new FaultPlan.Reference(TestSpec.BUILTIN + WITHOUT_FAULTS.plan(true)));
+
+        assertThat(PlanSources.withRoomForPlan(PLUGINS, test).get(TestKey.TIME_LIMIT))
+                .hasHours(1);
     }
 
     private static FaultPeriod rollout(boolean rollback, Rollout.Outcome outcome, String problem) {
