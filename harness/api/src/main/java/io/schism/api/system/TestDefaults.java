@@ -10,7 +10,7 @@ import java.util.Set;
 /** A {@link DatabaseProvider} that changes the defaults of a run. Every method is optional. */
 public interface TestDefaults {
     /**
-     * The usual {@link #defaultFaults}. Runs of 20 s or more add one clock skew and one {@code replace} to them, where the environment allows that.
+     * The usual {@link #defaultFaults}. Runs of 20 s or more add one clock skew to them, where the machine allows it.
      */
     String USUAL_FAULTS = "partition,kill,pause";
 

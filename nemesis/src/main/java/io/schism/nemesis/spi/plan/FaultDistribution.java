@@ -71,19 +71,6 @@ public record FaultDistribution(
                 keepQuorum);
     }
 
-    /** Returns a copy with a longer fault-free period at the end. */
-    public FaultDistribution endingEarlierBy(Duration time) {
-        return new FaultDistribution(
-                timeLimit,
-                interval,
-                shortestHold,
-                longestHold,
-                quietBefore,
-                quietAfter.plus(time),
-                overlaps,
-                keepQuorum);
-    }
-
     /** Returns a copy with a different mean interval. */
     public FaultDistribution withInterval(Duration other) {
         return new FaultDistribution(

@@ -195,7 +195,7 @@ public final class TestKey<T> {
             .withTraits(Trait.COMMON)
             .declare(
                     "none, all, targeted, crash-point, or a list of fault[:variant][@target], such as kill@leader,clock:bump "
-                            + "(default: partition,kill,pause, one clock skew and one replace).",
+                            + "(default: partition,kill,pause and one clock skew).",
                     "The default is targeted for the store workload and none for maelstrom. all,-corrupt-file "
                             + "excludes a fault. All faults: {values}. See docs/reference/faults.md.");
 

@@ -34,10 +34,7 @@ import java.util.stream.Stream;
 
 /** The faults of a {@code --faults} list, in a schedule that the seed generates before the run. */
 final class RandomFaults implements FaultSource {
-    private static final Duration SHORTEST_RUN_WITH_EXTRAS = Duration.ofSeconds(20);
-
-    /** The time that the other default faults leave for the replacement of a container. */
-    private static final Duration REPLACEMENT_TURN = Duration.ofSeconds(2);
+    private static final Duration SHORTEST_RUN_WITH_SKEW = Duration.ofSeconds(20);
 
     /**
      * The outage after which optional faults pause. If each strikes before the cluster has recovered from the last, the
@@ -101,7 +98,7 @@ final class RandomFaults implements FaultSource {
     /** Returns the controls of the selected faults and of the default skew, whether or not they are available. */
     Set<Control<?>> wanted() {
         Set<Control<?>> wanted = new HashSet<>(catalog.needs(selection));
-        if (addsExtras()) {
+        if (addsSkew()) {
             wanted.add(Control.CLOCKS);
         }
         return wanted;
@@ -153,18 +150,15 @@ final class RandomFaults implements FaultSource {
         quietFrom = timeLimit.minus(options.quietAfter());
         // A high intensity is meant to hit nodes that are starting, but a slow cluster would never be up.
         awaitsRestarts = configuration.profile() != Intensity.HIGH || slowness > 1;
-        Plan drawn = addsExtras() && canReplace(controls, skipped)
-                ? withReplacement(plan(repertoire, options.endingEarlierBy(REPLACEMENT_TURN)), options)
-                : plan(repertoire, options);
-        return addsExtras() && options.overlaps() ? withClockSkew(drawn, controls, skipped) : drawn;
+        Plan drawn = plan(repertoire, options);
+        return addsSkew() && options.overlaps() ? withClockSkew(drawn, controls, skipped) : drawn;
     }
 
-    /** Returns whether the run adds a clock skew and a replacement to the usual faults. */
-    private boolean addsExtras() {
+    private boolean addsSkew() {
         return configuration.optionalFaults()
                 && configuration.faults().equals(TestDefaults.USUAL_FAULTS)
                 && configuration.targets().isEmpty()
-                && configuration.timeLimit().compareTo(SHORTEST_RUN_WITH_EXTRAS) >= 0;
+                && configuration.timeLimit().compareTo(SHORTEST_RUN_WITH_SKEW) >= 0;
     }
 
     private boolean byDefault() {
@@ -223,35 +217,6 @@ final class RandomFaults implements FaultSource {
         return plan.faults().stream()
                 .anyMatch(fault ->
                         fault.fault().equals("partition") && !fault.variant().contains("client"));
-    }
-
-    private boolean canReplace(Controls controls, Consumer<String> skipped) {
-        if (controls.find(Control.CONTAINERS).isEmpty()) {
-            return false;
-        }
-        Optional<String> unsupported =
-                catalog.variant("replace", Target.ONE.id()).unsupportedReason(controls);
-        unsupported.ifPresent(reason -> skipped.accept("replace: " + reason));
-        return unsupported.isEmpty();
-    }
-
-    /**
-     * Replaces one container after all other faults. Its peers may cache the old address for the rest of a short run,
-     * and a node that has lost its data may never return, so no fault after it would test much. The peers keep running,
-     * because a restart would make them resolve the name again.
-     */
-    private Plan withReplacement(Plan drawn, FaultDistribution options) {
-        Duration hold = REPLACEMENT_TURN.dividedBy(2);
-        PlannedFault replacement = new PlannedFault(
-                drawn.faults().size() + 1,
-                quietFrom.minus(hold),
-                hold,
-                "replace",
-                Target.ONE.id(),
-                configuration.seed(),
-                options.keepQuorum() ? Map.of(PlannedFault.KEEP_QUORUM.name(), "true") : Map.of());
-        return new Plan(
-                Stream.concat(drawn.faults().stream(), Stream.of(replacement)).toList());
     }
 
     /**

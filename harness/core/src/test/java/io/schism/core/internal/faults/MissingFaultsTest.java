@@ -15,7 +15,6 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.RunProblems;
 import io.schism.core.spi.run.ScriptedRun;
 import io.schism.nemesis.control.ClusterView;
-import io.schism.nemesis.control.ContainerControl;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
@@ -132,34 +131,10 @@ class MissingFaultsTest {
         assertThat(faults.plan().faults()).extracting(faults::longestDelay).containsOnly(Duration.ZERO);
     }
 
-    @Test
-    void replacesOneContainerAfterTheOtherDefaultFaults() {
-        Optional<ContainerControl> containers = Optional.of(idle(ContainerControl.class));
-
-        List<PlannedFault> plan = prepared(run(), containers).plan().faults();
-
-        assertThat(plan.getLast().label()).isEqualTo("replace@one");
-        assertThat(plan.subList(0, plan.size() - 1))
-                .isNotEmpty()
-                .allSatisfy(fault ->
-                        assertThat(fault.end()).isLessThan(plan.getLast().at()));
-        assertThat(List.of(
-                        prepared(run()),
-                        prepared(run().faults("partition,kill,pause"), containers),
-                        prepared(run().timeLimit(Duration.ofSeconds(10)), containers)))
-                .flatMap(faults -> faults.plan().faults())
-                .noneMatch(fault -> fault.fault().equals("replace"));
-    }
-
     private RandomFaults prepared(RunOptions options) {
-        return prepared(options, Optional.empty());
-    }
-
-    private RandomFaults prepared(RunOptions options, Optional<ContainerControl> containers) {
         RunConfiguration configuration = options.build();
         RandomFaults faults = new RandomFaults(configuration);
         Controls controls = Controls.builder(new ThreeNodes(), idle(ProcessControl.class), idle(NetworkControl.class))
-                .add(ContainerControl.class, containers)
                 .build();
         faults.prepare(new FaultSource.Context(
                 controls, configuration.timeLimit(), Duration.ZERO, 1, directory, line -> {}, line -> {}));
