@@ -1,5 +1,5 @@
 # Each member prints which of its files have survived. a has hooks and its own stop signal, b has a static address on one
-# of its two networks, and c has only a static address.
+# of its two networks, and c has only a static address, and an inline config.
 x-member: &member
   image: ${IMAGE}
   restart: always
@@ -7,7 +7,7 @@ x-member: &member
     - sh
     - -c
     - >-
-      echo kept: $$(for file in /tmp/layer /anonymous/file /declared/*; do [ ! -e $$file ] || echo $$file; done) .;
+      echo kept: $$(for file in /tmp/layer /anonymous/file /inline /declared/*; do [ ! -e $$file ] || echo $$file; done) .;
       : >/tmp/layer; : >/anonymous/file; : >/declared/file;
       exec start --name $$0 --advertise-client-urls http://$$0:2379 --initial-advertise-peer-urls http://$$0:2380
   environment:
@@ -35,6 +35,8 @@ services:
     command: c
     networks: {peers: {ipv4_address: 10.231.77.12}}
     volumes: ["c-data:/data", "c-files:/declared", /anonymous]
+    configs: [{source: inline, target: /inline}]
 
+configs: {inline: {content: text}}
 networks: {peers: {external: true}, admin: {external: true}}
 volumes: {a-data: {}, b-data: {}, c-data: {}, a-files: {}, b-files: {}, c-files: {}}

@@ -75,6 +75,8 @@ class ReplaceIT {
                 .containsSubsequence("post-start hook", "interrupt", "post-start hook");
         assertThat(read("nodes/n2/container.log"))
                 .containsSubsequence("kept: .", "terminated", "kept: /declared/file .");
+        assertThat(read("nodes/n3/container.log"))
+                .containsSubsequence("kept: /inline .", "kept: /inline /declared/file .");
     }
 
     @Test

@@ -169,6 +169,13 @@ final class ComposeOverlay {
             }
         }
         service.remove("expose");
+        // A service that had joined the node's container could not start again once that has been replaced.
+        for (JsonNode other : services) {
+            if (other instanceof ObjectNode guest
+                    && guest.path("network_mode").asString("").equals("service:" + name)) {
+                guest.put("network_mode", "service:" + holderName);
+            }
+        }
         // Before version 5.6, Compose does not resolve a service's name for a hook. The holders start first anyway.
         service.put("network_mode", service.has("pre_start") ? "container:" + container : "service:" + holderName);
         return holderName;

@@ -134,9 +134,9 @@ final class ComposeReplacement implements ContainerReplacement.Owner {
         }
         String container = host.sidecar(node).container();
         if (containers.composeServices().isPresent() && isNew(container)) {
-            Optional<String> error = services().startIfHooked(node);
+            Optional<String> error = services().startIfComposeMust(node);
             if (!isNew(container)) {
-                error.ifPresent(line -> host.note("a post_start hook of " + node + " failed: " + line));
+                error.ifPresent(line -> startedPartly(node, container, line));
                 return;
             }
             if (error.isPresent()) {
@@ -144,6 +144,20 @@ final class ComposeReplacement implements ContainerReplacement.Owner {
             }
         }
         client.startContainerCmd(container).exec();
+    }
+
+    /**
+     * Another fault may have broken a hook, which never runs again, so a node that runs may be half set up. One that has
+     * exited is judged by its exit.
+     */
+    private void startedPartly(Node node, String container, String error) {
+        String problem = "Compose did not complete the start of the new container of " + node + ": " + error;
+        if (Boolean.TRUE.equals(
+                client.inspectContainerCmd(container).exec().getState().getRunning())) {
+            host.lose(problem);
+        } else {
+            host.note(problem);
+        }
     }
 
     private boolean isNew(String container) {

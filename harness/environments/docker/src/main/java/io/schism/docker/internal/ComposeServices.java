@@ -66,14 +66,17 @@ public final class ComposeServices {
 
     /** Returns whether a node has only static addresses, or shares them with a service that keeps running. */
     synchronized boolean hasFixedAddress(Node node) {
-        return networks(node).valueStream().allMatch(network -> network.hasNonNull("ipv4_address"))
+        return networks(node)
+                        .valueStream()
+                        .allMatch(network -> network.hasNonNull("ipv4_address") || network.hasNonNull("ipv6_address"))
                 || project.path("services")
                         .propertyStream()
-                        .filter(other -> !jobs.contains(other.getKey()))
+                        .filter(other -> !jobs.contains(other.getKey())
+                                && !other.getKey().equals(name(node)))
                         .anyMatch(other -> other.getValue()
                                 .path("network_mode")
                                 .asString("")
-                                .equals("service:" + name(node)));
+                                .equals("service:" + ComposeOverlay.holderOf(name(node))));
     }
 
     /** Returns the host names of a node on the networks that it shares with a peer, that of its service first. */
@@ -95,15 +98,18 @@ public final class ComposeServices {
                 : Optional.empty();
     }
 
-    /** Starts a node's new container if it has hooks for that. Returns the error, if there is one. */
-    Optional<String> startIfHooked(Node node) {
-        return has(node, "pre_start", "post_start")
+    /**
+     * Starts a node's new container if only Compose can, which then runs its hooks and copies inline configs and secrets
+     * into it. Returns the error, if there is one.
+     */
+    Optional<String> startIfComposeMust(Node node) {
+        return has(node, "pre_start", "post_start", "configs", "secrets")
                 ? run(Action.UP_ALONE, name(node), ContainerReplacement.WORK_TIMEOUT)
                 : Optional.empty();
     }
 
-    private synchronized boolean has(Node node, String... hooks) {
-        return Stream.of(hooks).anyMatch(hook -> !service(name(node)).path(hook).isEmpty());
+    private synchronized boolean has(Node node, String... keys) {
+        return Stream.of(keys).anyMatch(key -> !service(name(node)).path(key).isEmpty());
     }
 
     /** Starts another holder with a node's names, and returns its ID. The caller must then remove the previous one. */

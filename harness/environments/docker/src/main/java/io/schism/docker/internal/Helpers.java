@@ -84,8 +84,10 @@ final class Helpers {
     void leaveStaticNetworks(String container) {
         client.inspectContainerCmd(container).exec().getNetworkSettings().getNetworks().values().stream()
                 .filter(endpoint -> endpoint.getIpamConfig() != null
-                        && !Objects.toString(endpoint.getIpamConfig().getIpv4Address(), "")
-                                .isEmpty())
+                        && !(Objects.toString(endpoint.getIpamConfig().getIpv4Address(), "")
+                                        .isEmpty()
+                                && Objects.toString(endpoint.getIpamConfig().getIpv6Address(), "")
+                                        .isEmpty()))
                 .forEach(endpoint -> client.disconnectFromNetworkCmd()
                         .withNetworkId(String.valueOf(endpoint.getNetworkID()))
                         .withContainerId(container)
