@@ -12,6 +12,6 @@ public enum Hazard {
     MEMORY_LIMIT,
     /** The node is removed from the cluster, or is joining it. */
     MEMBERSHIP_CHANGE,
-    /** A name does not resolve. Only a node that is starting may stop, and only if a restart policy brings it back. */
+    /** A name does not resolve. A node that starts then or just before may stop, if a restart policy brings it back. */
     UNRESOLVED_NAME
 }

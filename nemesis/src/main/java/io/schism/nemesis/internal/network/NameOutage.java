@@ -121,7 +121,7 @@ record NameOutage(int id, List<Node> hidden, List<Node> restarted, Controls cont
         HiddenNames names = controls.get(Control.NAMES).hide(hidden);
         Runnable heal = () -> {
             names.close();
-            mayExit(() -> restarted.forEach(controls.processes()::restartIfExited));
+            restarted.forEach(controls.processes()::restartIfExited);
         };
         try {
             PerNode<?> kills = PerNode.of(restarted, controls.processes()::kill);
@@ -134,7 +134,7 @@ record NameOutage(int id, List<Node> hidden, List<Node> restarted, Controls cont
         return ActiveFault.of(() -> verify(names), heal);
     }
 
-    /** Starts nodes. One that exits at once is no failure of the fault: the run records and restarts it. */
+    /** Starts nodes. One that exits at once is no failure of the fault: the run records it. Healing starts it again, and reports a start that still fails. */
     private void mayExit(Runnable start) {
         try {
             start.run();

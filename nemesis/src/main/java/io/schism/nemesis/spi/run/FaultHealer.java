@@ -66,6 +66,11 @@ final class FaultHealer {
         return aftermath;
     }
 
+    /** Waits until the caches have forgotten a fault that was healed or rolled back at a {@link System#nanoTime}. */
+    void awaitCaches(PlannedFault planned, String name, StaleNames.Aftermath aftermath, long undoneAt) {
+        aftermath.await(name, undoneAt, () -> activeFaults.restarted(planned.id()), activeFaults::allUndone);
+    }
+
     /** See {@link StaleNames#notes}. */
     List<String> notes() {
         return staleNames.notes();
@@ -130,12 +135,7 @@ final class FaultHealer {
                 controls.hazards().end(fault.planned().id(), false);
                 long undoneAt = System.nanoTime();
                 awaitRestarted(fault);
-                fault.aftermath()
-                        .await(
-                                fault.name(),
-                                undoneAt,
-                                () -> activeFaults.restarted(fault.planned().id()),
-                                activeFaults::allUndone);
+                awaitCaches(fault.planned(), fault.name(), fault.aftermath(), undoneAt);
                 Healed healed = new Healed(Duration.ofNanos(events.now() - startNanos), attempt);
                 events.event(fault.planned(), fault.name(), fault.targets(), healed);
                 return Optional.empty();

@@ -295,7 +295,7 @@ final class FaultRun implements Runnable {
         ActiveFault activeFault = TimedCall.call(
                 name,
                 options.injectTimeout().plus(fault.extraTimeout()),
-                () -> inject(fault, startNanos),
+                () -> inject(fault, startNanos, aftermath),
                 late -> healLate(fault, late, startNanos, aftermath),
                 injecting::countDown);
         long activeSince = events.now();
@@ -356,7 +356,7 @@ final class FaultRun implements Runnable {
      * may already have timed out and stopped waiting. A failed rollback that can be retried becomes the healing of an
      * unverified fault.
      */
-    private ActiveFault inject(Fault fault, long startNanos) {
+    private ActiveFault inject(Fault fault, long startNanos, StaleNames.Aftermath aftermath) {
         fault.hazard().ifPresent(hazard -> controls.hazards().begin(planned.id(), hazard, targets));
         try {
             return fault.inject();
@@ -369,12 +369,16 @@ final class FaultRun implements Runnable {
                 Verification failed = new Verification(false, String.valueOf(e.getMessage()), Map.of());
                 return ActiveFault.of(() -> failed, rollback.get());
             }
+            if (FaultException.rolledBack(e)) {
+                controls.hazards().end(planned.id(), true);
+                if (!(e instanceof FaultSkippedException)) {
+                    // Half an injection can leave as much in the caches as a whole one.
+                    FaultException.rollBack(e, () -> healer.awaitCaches(planned, name, aftermath, System.nanoTime()));
+                }
+            }
             Duration latency = Duration.ofNanos(events.now() - startNanos);
             boolean rolledBack = FaultException.rolledBack(e);
             unhealed = !rolledBack;
-            if (rolledBack) {
-                controls.hazards().end(planned.id(), true);
-            }
             if (!rolledBack || !(e instanceof FaultSkippedException) || latency.compareTo(HARMLESS_ATTEMPT) > 0) {
                 events.event(planned, name, targets, new Aborted(latency, rolledBack));
             }

@@ -1,9 +1,11 @@
 package io.schism.nemesis.internal.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
+import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Node;
@@ -55,6 +57,24 @@ class NameOutageTest {
         fault.close();
 
         assertThat(resolved).containsExactly(true);
+        assertThat(cluster.healthy()).isTrue();
+    }
+
+    @Test
+    void isNotHealedWhileANodeCannotBeStarted() {
+        ActiveFault fault = create("restart", "n2").inject();
+        cluster.processes().kill(cluster.node(2));
+        controls.processes()
+                .observe(
+                        node -> {
+                            throw new FaultException("the engine refuses");
+                        },
+                        node -> {});
+
+        assertThatThrownBy(fault::close).hasMessage("the engine refuses");
+
+        controls.processes().observe(node -> {}, node -> {});
+        fault.close();
         assertThat(cluster.healthy()).isTrue();
     }
 

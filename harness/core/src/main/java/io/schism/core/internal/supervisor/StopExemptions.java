@@ -3,6 +3,8 @@ package io.schism.core.internal.supervisor;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.nemesis.Hazard;
+import io.schism.nemesis.control.Control;
+import io.schism.nemesis.control.NameCache;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.nemesis.family.Controls;
@@ -89,8 +91,11 @@ final class StopExemptions {
                 !diagnosis.hitProgrammingError() && (diagnosis.exit().oomKilled() || diagnosis.mayStemFrom(NO_MEMORY));
             case IO_STALL -> !diagnosis.panicked() && diagnosis.mayStemFrom(IO_FAILURE);
             case MEMBERSHIP_CHANGE -> !diagnosis.panicked() && diagnosis.mayStemFrom(MEMBERSHIP);
-            // Every node is exposed, so the log must show the lookup.
-            case UNRESOLVED_NAME -> !diagnosis.hitProgrammingError() && diagnosis.loggedLast(UNRESOLVED);
+            // Every node is exposed, and warns of failed lookups, so the error that ended it must be one.
+            case UNRESOLVED_NAME ->
+                !diagnosis.hitProgrammingError()
+                        && diagnosis.mayStemFrom(UNRESOLVED)
+                        && diagnosis.loggedLast(UNRESOLVED);
         };
     }
 
@@ -131,11 +136,22 @@ final class StopExemptions {
         long startTime = Recovery.restartTimeout(controls.cluster().timeScale()).toNanos();
         return exit.noticedAt() >= period.from()
                 && (!hidesNames(period) || period.from() - exit.startedAt() <= startTime)
-                && (to == null || (exit.startedAt() <= to && exit.noticedAt() <= to + grace(period)));
+                && (to == null || (exit.startedAt() <= to && exit.noticedAt() <= to + grace(period, exit.node())));
     }
 
-    private static long grace(Hazards.Period period) {
-        return impairsDisk(period) || hidesNames(period) ? SHUTDOWN_TIME.toNanos() : 0;
+    private long grace(Hazards.Period period, Node node) {
+        if (hidesNames(period)) {
+            return SHUTDOWN_TIME.plus(failureCache(node)).toNanos();
+        }
+        return impairsDisk(period) ? SHUTDOWN_TIME.toNanos() : 0;
+    }
+
+    /** Returns for how long a node may still see a failed lookup after the name has returned. */
+    private Duration failureCache(Node node) {
+        return controls.find(Control.NAME_CACHES)
+                .map(caches -> caches.of(node).failures())
+                .filter(time -> time.compareTo(NameCache.LONGEST_ALLOWANCE) <= 0)
+                .orElse(Duration.ZERO);
     }
 
     /** Returns the latest exemption for a process that has stopped serving without an exit, and so needs a restart. */
@@ -143,7 +159,7 @@ final class StopExemptions {
         return controls.hazards().of(node).stream()
                 .filter(period -> impairsDisk(period) || isIndeterminateRemoval(period))
                 .filter(period -> period.to() != null && !controls.processes().restartedAfter(node, period.to()))
-                .max(Comparator.comparingLong(period -> Objects.requireNonNull(period.to()) + grace(period)))
+                .max(Comparator.comparingLong(period -> Objects.requireNonNull(period.to()) + grace(period, node)))
                 .map(period -> during(period, node));
     }
 
@@ -174,7 +190,7 @@ final class StopExemptions {
                 .on(
                         List.of(node.name()),
                         period.from() - origin,
-                        to == null ? Exemption.OPEN : to + grace(period) - origin);
+                        to == null ? Exemption.OPEN : to + grace(period, node) - origin);
     }
 
     private static ExemptionRule rule(Hazard hazard) {

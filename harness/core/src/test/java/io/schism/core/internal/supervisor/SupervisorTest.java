@@ -172,6 +172,15 @@ class SupervisorTest {
     }
 
     @Test
+    void warningsOfFailedLookupsDoNotExcuseAnUnrelatedPanic() {
+        cluster.withRestartPolicy.add(N1);
+        hazards.begin(1, Hazard.UNRESOLVED_NAME, cluster.nodes());
+        cluster.exit(N1, 2, false, "dial tcp: lookup n2: no such host\npanic: tocommit(9) is out of range");
+
+        assertThat(result().verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
     void aFailedLookupAtTheStartIsACrashWithoutARestartPolicy() {
         hazards.begin(1, Hazard.UNRESOLVED_NAME, cluster.nodes());
         cluster.exit(N1, 1, false, UNKNOWN_HOST);
