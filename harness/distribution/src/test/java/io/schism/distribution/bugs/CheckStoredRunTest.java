@@ -125,6 +125,20 @@ class CheckStoredRunTest extends RecognitionFixture {
                 .doesNotContain("data-not-kept");
     }
 
+    @Test
+    void lostDataDirectoryWithholdsKnownBugOnlyFromLaterViolations() throws IOException {
+        staleRead("a", 2);
+        loseData(100);
+        call("b", 0, 110, "write", 3L, 3L);
+        call("b", 0, 120, "write", 4L, 4L);
+        call("b", 2, 121, "read", null, 3L);
+
+        assertThat(store(shippedBaseline(), false).attribution().failures())
+                .extracting(
+                        failure -> failure.bug().isEmpty() ? failure.qualifier().orElse("") : failure.bug())
+                .containsExactlyInAnyOrder(BUG, "data-not-kept");
+    }
+
     private void loseData(int second) {
         DataLoss loss = new DataLoss(second * 1_000_000_000L, "n1", "/data", "it is on tmpfs", "mount a volume");
         operations.add(new Operation(

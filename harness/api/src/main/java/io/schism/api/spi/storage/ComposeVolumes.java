@@ -99,12 +99,20 @@ public final class ComposeVolumes {
             return text(options, "o").contains("bind") ? ofHostPath(text(options, "device")) : Medium.VOLUME;
         }
         // The engine unmounts it when the last container that uses it stops.
-        long users = map(file.get("services")).values().stream()
-                .map(ComposeVolumes::map)
+        long users = map(file.get("services")).entrySet().stream()
+                .filter(other -> !isJob(other.getKey()))
+                .map(other -> map(other.getValue()))
                 .filter(other -> mounts(other).stream().anyMatch(mount -> mount.source.equals(name)))
                 .count();
         boolean replicated = !(text(service, "scale") + text(map(service.get("deploy")), "replicas")).matches("1*");
         return users > 1 || replicated ? Medium.HOST_MEMORY : Medium.TMPFS;
+    }
+
+    /** Returns whether another service waits for this one to exit. */
+    private boolean isJob(Object name) {
+        return map(file.get("services")).values().stream()
+                .map(service -> map(map(map(service).get("depends_on")).get(name)))
+                .anyMatch(dependency -> text(dependency, "condition").equals("service_completed_successfully"));
     }
 
     private static Collection<?> items(@Nullable Object value) {

@@ -58,6 +58,15 @@ class ComposeVolumesTest {
         assertThat(mounts("image: db").at("/dev/shm/db")).isEqualTo(Medium.TMPFS);
     }
 
+    @Test
+    void jobThatHasExitedKeepsNoTmpfsMounted() {
+        String service = "volumes: ['shared:/db'], depends_on: {other: {condition: %s}}";
+
+        assertThat(mounts(service.formatted("service_completed_successfully")).at("/db"))
+                .isEqualTo(Medium.TMPFS);
+        assertThat(mounts(service.formatted("service_started")).at("/db")).isEqualTo(Medium.HOST_MEMORY);
+    }
+
     private static Mounts mounts(String service) {
         Map<?, ?> file = (Map<?, ?>) YamlText.load("""
                 services:

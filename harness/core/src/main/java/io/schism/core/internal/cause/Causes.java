@@ -10,7 +10,6 @@ import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -28,7 +27,7 @@ public final class Causes {
     }
 
     /** Returns the data directories that were lost before any violation of a checked run. */
-    public static Optional<Cause> lossBeforeViolation(RunRecord run) {
+    private static Optional<Cause> lossBeforeViolation(RunRecord run) {
         if (DataLoss.before(run, OptionalLong.empty()).isEmpty()) {
             return Optional.empty();
         }
@@ -38,12 +37,9 @@ public final class Causes {
                 .findFirst();
     }
 
-    /** Returns the times of a failure's violations. One that is only counted may be at any time. */
+    /** Returns the times of a failure's listed violations, and its own. */
     private static Stream<OptionalLong> times(Failure failure, CheckResult result) {
-        List<OptionalLong> listed =
-                failure.candidatesIn(result).map(Evidence::time).toList();
-        return Stream.concat(
-                listed.stream(), Stream.of(OptionalLong.empty()).filter(_ -> listed.size() < failure.count()));
+        return Stream.concat(failure.candidatesIn(result).map(Evidence::time), Stream.of(failure.time()));
     }
 
     /**

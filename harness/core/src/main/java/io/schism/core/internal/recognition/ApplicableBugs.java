@@ -11,6 +11,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -136,6 +138,7 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
         return matches(bug, violation.anomaly().id())
                 .filter(match -> match.evidence().matches(violation.evidence().details()))
                 .filter(match -> matchesCall(match, violation))
+                .filter(_ -> !mayFollowDataLoss(violation))
                 .filter(match -> match.causes().isEmpty()
                         || violation
                                 .cause()
@@ -149,6 +152,20 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
                         .allMatch(name -> system.matchers()
                                 .getOrDefault(name, any -> false)
                                 .test(violation)));
+    }
+
+    /** A node without its data can show the symptoms of any bug. A broken rule stands for all its occurrences. */
+    private static boolean mayFollowDataLoss(Violation violation) {
+        OptionalLong latest = violation
+                .evidence()
+                .details(ProtocolReport.Details.class)
+                .map(rule -> rule.occurrences().size() == rule.count()
+                        ? rule.occurrences().stream()
+                                .mapToLong(each -> each.time())
+                                .max()
+                        : OptionalLong.empty())
+                .orElseGet(violation::time);
+        return DataLoss.before(violation.run(), latest).isPresent();
     }
 
     private static boolean matchesCall(BugMatch match, Violation violation) {

@@ -93,7 +93,7 @@ record NonlinearizableKeys(
                 continue;
             }
             StaleReads reads = new StaleReads(
-                    history, weakReads.map(model -> model.apply(run)).orElseGet(() -> atStaleLeaders(bug)));
+                    run, history, weakReads.map(model -> model.apply(run)).orElseGet(() -> atStaleLeaders(bug)));
             CheckResult backdated = check(reads.backdated());
             if (backdated.verdict() == Verdict.VALID && (explainsFirst || reads.anyBounded())) {
                 return attributed;

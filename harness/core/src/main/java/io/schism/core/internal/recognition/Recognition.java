@@ -16,6 +16,7 @@ import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.cause.Causes;
 import io.schism.results.spi.result.Attribution;
+import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.BugLabel;
@@ -80,7 +81,8 @@ public final class Recognition {
         Recognition recognition = new Recognition(run, cached(run, result, archive), bugs, checkers, budget);
         List<Failure> failures = Failure.merge(recognition.attributeAll(result).stream()
                 .map(failure -> bugs.behind(failure)
-                                .filter(bug -> failure.count() > bug.maxViolations())
+                                .filter(bug -> failure.count() > bug.maxViolations()
+                                        || DataLoss.before(run, failure.time()).isPresent())
                                 .isPresent()
                         ? failure.causedBy("")
                         : failure)

@@ -33,7 +33,8 @@ record RelaxedHistory(KnownBug bug, RunRecord run, History relaxed) {
             var weakReads = bugs.system().weakReads(bug);
             if (weakReads.isPresent()) {
                 return Excerpt.wholeHistory(run, archive)
-                        .map(history -> new StaleReads(history, weakReads.get().apply(run.withHistory(history))))
+                        .map(history ->
+                                new StaleReads(run, history, weakReads.get().apply(run.withHistory(history))))
                         .filter(StaleReads::anyBounded)
                         .map(reads -> new RelaxedHistory(bug, run, reads.backdated()));
             }

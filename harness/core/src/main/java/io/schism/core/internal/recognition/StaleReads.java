@@ -4,7 +4,10 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationKind;
+import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.run.RecordedCall;
+import io.schism.results.spi.run.RunRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -12,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -26,8 +30,10 @@ final class StaleReads {
 
     private final boolean anyBounded;
 
-    StaleReads(History history, ToLongFunction<RecordedCall> oldestState) {
+    /** No bug explains a read that ends after a node of the run has lost its data. */
+    StaleReads(RunRecord run, History history, ToLongFunction<RecordedCall> oldestState) {
         this.history = history;
+        long loss = DataLoss.before(run, OptionalLong.empty()).map(Cause::from).orElse(Long.MAX_VALUE);
         List<RecordedCall> reads = RecordedCall.of(history).stream()
                 .filter(StaleReads::onlyRead)
                 .sorted(Comparator.comparingLong(call -> response(call).index()))
@@ -39,6 +45,7 @@ final class StaleReads {
             }
         }
         anyBounded = affected.values().stream().filter(since -> since <= 0).count() < reads.size();
+        affected.keySet().removeIf(read -> read.end() >= loss);
     }
 
     /** Returns whether a node served the call by reading alone. */

@@ -11,6 +11,7 @@ import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
 record DeployedContainer(Mounts mounts, List<String> entrypoint, List<String> arguments, String workingDirectory) {
     /** Stands for a server that runs in no container, or in one whose mounts are not read. */
     static final DeployedContainer UNKNOWN = new DeployedContainer(Mounts.UNKNOWN, List.of(), List.of(), "");
+
+    private static final Pattern BRANCH_OR_SCRIPT =
+            Pattern.compile("\\b(if|case|test|source)\\s|\\[\\s|\\|\\||\\.sh\\b");
 
     /**
      * Returns where the server keeps its data. Where the directory is known only in part, or not at all, that is the
@@ -50,6 +54,25 @@ record DeployedContainer(Mounts mounts, List<String> entrypoint, List<String> ar
         Medium medium = mounts.withImageVolumes(image.map(Defaults::volumes).orElse(List.of()))
                 .mostDurableIn(known);
         return new Storage(medium, directory);
+    }
+
+    /**
+     * Returns whether a script starts the server that may treat an empty data directory specially, as by joining the
+     * cluster anew. A script in the file itself cannot, unless it branches or runs another.
+     */
+    boolean mayPrepareData(String program, Optional<Defaults> image) {
+        List<String> start =
+                entrypoint.isEmpty() ? image.map(Defaults::entrypoint).orElse(List.of()) : entrypoint;
+        List<String> rest = arguments.isEmpty() && entrypoint.isEmpty()
+                ? image.map(Defaults::command).orElse(List.of())
+                : arguments;
+        String line =
+                String.join(" ", Stream.concat(start.stream(), rest.stream()).toList());
+        if (line.isEmpty() || line.startsWith("-") || line.matches("(?s)(\\S*/)?" + program + "(\\s.*)?")) {
+            return false;
+        }
+        return !line.matches("(?s)(\\S*/)?\\w*sh\\s+(-\\w+\\s+)*-\\w*c\\w*\\s.*\\b" + program + "\\b.*")
+                || BRANCH_OR_SCRIPT.matcher(line).find();
     }
 
     private Optional<String> executable(Defaults image) {

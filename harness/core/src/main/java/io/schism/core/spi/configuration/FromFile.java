@@ -3,6 +3,7 @@ package io.schism.core.spi.configuration;
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.spi.storage.Medium;
+import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.storage.Storage;
 import io.schism.api.spi.system.ConfigurationImport;
 import io.schism.api.spi.system.ConfigurationImport.Imported;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * Replaces the key {@code from} of a test with the plain keys that its file implies: the system, the image and its
@@ -203,7 +203,7 @@ public final class FromFile {
                         TestKey.ENV, plugins.environmentForContainers().name());
             }
             imported = importServers(importer, found.deployed, resolved);
-            List<String> storage = test.has(TestKey.STORAGE) ? List.of() : storage(importer, found, resolved);
+            List<String> storage = test.has(TestKey.STORAGE) ? List.of() : storage(importer, found, resolved, dropped);
             if (!storage.isEmpty() && lockStep) {
                 dropped.put("lock-step keeps the data", List.of("storage"));
             } else if (!storage.isEmpty()) {
@@ -282,8 +282,13 @@ public final class FromFile {
         return new Imported(first.settings(), first.taken(), first.replaced(), dropped);
     }
 
-    /** Returns the value of {@code --storage}; empty if the data of all servers is durable. */
-    private List<String> storage(ConfigurationImport importer, Found found, TestSpec resolved) {
+    /**
+     * Returns the value of {@code --storage}; empty if the data of all servers is durable.
+     *
+     * @param dropped receives the storage that the run cannot test
+     */
+    private List<String> storage(
+            ConfigurationImport importer, Found found, TestSpec resolved, Map<String, List<String>> dropped) {
         Deployed deployed = found.deployed;
         Optional<ImageStore.Defaults> image = deployed.image()
                 .filter(name -> resolved.has(TestKey.IMAGE)
@@ -296,10 +301,18 @@ public final class FromFile {
                                 ? images.defaults(name)
                                 : Optional.empty()));
         String program = ConfigurationReader.program(found.model);
-        List<Storage> all = IntStream.range(0, deployed.servers().size())
-                .mapToObj(i ->
-                        deployed.containers().get(i).storage(deployed.servers().get(i), importer, program, image))
-                .toList();
+        List<Storage> all = new ArrayList<>();
+        for (int i = 0; i < deployed.servers().size(); i++) {
+            DeployedContainer container = deployed.containers().get(i);
+            Storage storage = container.storage(deployed.servers().get(i), importer, program, image);
+            if (isLostOnlyWithContainer(storage) && container.mayPrepareData(program, image)) {
+                dropped.put("its start script is not run", List.of("the loss of the data directory"));
+                storage = new Storage(Medium.VOLUME, storage.directory());
+            } else if (container.mounts().equals(Mounts.UNKNOWN) && !container.equals(DeployedContainer.UNKNOWN)) {
+                dropped.put("its mounts cannot be read", List.of("storage"));
+            }
+            all.add(storage);
+        }
         if (all.stream().allMatch(storage -> storage.medium() == Medium.VOLUME)) {
             return List.of();
         }

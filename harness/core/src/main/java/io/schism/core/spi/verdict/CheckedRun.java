@@ -96,10 +96,7 @@ public record CheckedRun(
         ApplicableBugs bugs = ApplicableBugs.NONE;
         Recognition.Recognized recognized;
         try {
-            // A node without its data can show the symptoms of any bug.
-            if (suspect.isPresent()
-                    && checks().verdict() == Verdict.INVALID
-                    && Causes.lossBeforeViolation(record).isEmpty()) {
+            if (suspect.isPresent() && checks().verdict() == Verdict.INVALID) {
                 bugs = ApplicableBugs.of(suspect.get(), record.info(), baseline.entries());
             }
             recognized = Recognition.classify(record, archive, bugs, checkers, budget);

@@ -9,6 +9,7 @@ import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.spi.environment.AwaitsNodes;
+import io.schism.api.spi.storage.Mounts;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
@@ -246,8 +247,12 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
             nodes().forEach(node -> changed(node, NodeChange.STARTING));
             Map<Node, String> ids = containers.start(new Prepared());
             long launched = System.nanoTime();
-            data.forEach((node, directory) ->
-                    storage.declare(node, directory.storage(containers.mounts(node), containers.dataHint())));
+            data.forEach((node, directory) -> storage.declare(
+                    node,
+                    directory.storage(
+                            containers.mounts(node),
+                            containers.dataHint(),
+                            path -> DataFinder.isLinked(client, Objects.requireNonNull(ids.get(node)), path))));
             ids.forEach((node, id) -> {
                 adopt(node, id);
                 var _ = DockerCleanup.borrow(client, run, id);
@@ -595,8 +600,10 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     /** Without a disk, the engine empties the directory by itself. */
     @Override
     boolean erase(Node node) {
-        return instrumentation.disks().map(disks -> disks.erase(node)).orElse(true)
-                && !Objects.requireNonNull(data.get(node)).isDoubtful(containers.mounts(node));
+        DataDirectory directory = Objects.requireNonNull(data.get(node));
+        Mounts mounts = containers.mounts(node);
+        return instrumentation.disks().map(disks -> disks.erase(node)).orElseGet(() -> directory.isInUse(mounts))
+                && !directory.isDoubtful(mounts);
     }
 
     @Override

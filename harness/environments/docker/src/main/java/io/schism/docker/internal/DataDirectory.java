@@ -8,6 +8,7 @@ import io.schism.api.system.NodeRequirements;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The directory in which a user's container keeps its data.
@@ -48,11 +49,12 @@ record DataDirectory(String path, boolean guessed, List<String> imageVolumes, Li
      *
      * @param declared the mounts of the container, without Schism's disk
      * @param dataHint see {@link UserContainers#dataHint}
+     * @param linked tells whether a path in the container leads through a symbolic link
      */
-    Storage storage(Mounts declared, String dataHint) {
+    Storage storage(Mounts declared, String dataHint, Predicate<String> linked) {
         Medium medium = declared.withImageVolumes(imageVolumes).at(path);
         boolean unused = created.stream().noneMatch(file -> Path.of(file).startsWith(path));
-        if (medium == Medium.CONTAINER && unused && writesToVolume(declared)) {
+        if (medium == Medium.CONTAINER && unused && writesToVolume(declared) && linked.test(path)) {
             return new Storage(Medium.VOLUME, path); // the image has a symbolic link to the volume
         }
         if (guessed) {
@@ -65,7 +67,25 @@ record DataDirectory(String path, boolean guessed, List<String> imageVolumes, Li
 
     /** Returns whether the data may just as well be on a volume, so that losing this directory explains nothing. */
     boolean isDoubtful(Mounts declared) {
-        return guessed && declared.withImageVolumes(imageVolumes).at(path) != Medium.VOLUME && writesToVolume(declared);
+        Mounts mounts = declared.withImageVolumes(imageVolumes);
+        return (guessed && mounts.at(path) != Medium.VOLUME && writesToVolume(declared))
+                || (mounts.mostDurableIn(path) != mounts.at(path) && !hasOwnFile(mounts));
+    }
+
+    /** Returns whether the directory holds data: as a trial start has seen, or else as the user or the system says. */
+    boolean isInUse(Mounts declared) {
+        Mounts mounts = declared.withImageVolumes(imageVolumes);
+        boolean visible = !created.isEmpty() && mounts.at(path) != Medium.TMPFS;
+        return hasOwnFile(mounts) || (!visible && !guessed);
+    }
+
+    /** Returns whether the node has created something in the directory that is as durable as the directory itself. */
+    private boolean hasOwnFile(Mounts mounts) {
+        return created.stream()
+                .map(Path::of)
+                .filter(file -> file.startsWith(path) && !file.equals(Path.of(path)))
+                .filter(file -> mounts.byTarget().keySet().stream().noneMatch(target -> target.startsWith(file)))
+                .anyMatch(file -> mounts.at(file.toString()) == mounts.at(path));
     }
 
     private boolean writesToVolume(Mounts declared) {

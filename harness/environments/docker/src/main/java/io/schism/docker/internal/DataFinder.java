@@ -2,6 +2,8 @@ package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ChangeLog;
 import io.schism.api.system.DataFiles;
 import java.io.IOException;
@@ -70,6 +72,25 @@ record DataFinder(List<String> added, Optional<String> likeliest) {
                         Stream.ofNullable(details.getHostConfig().getTmpFs()).flatMap(all -> all.keySet().stream()))
                 .toList();
         return new DataFinder(added, largest(files).or(() -> amongAdded(withoutMountPoints(inLayer, mountPoints))));
+    }
+
+    /** Returns whether an absolute path in a container, or one of its parents, is a symbolic link. */
+    static boolean isLinked(DockerClient client, String container, String path) {
+        for (Path each = Path.of(path); each != null && each.getNameCount() > 0; each = each.getParent()) {
+            try (TarArchiveInputStream archive =
+                    new TarArchiveInputStream(client.copyArchiveFromContainerCmd(container, each.toString())
+                            .exec())) {
+                var entry = archive.getNextEntry();
+                if (entry != null && entry.isSymbolicLink()) {
+                    return true;
+                }
+            } catch (NotFoundException notYetCreated) {
+                // A parent may still be a link.
+            } catch (IOException | DockerException unreadable) {
+                return true; // so that no loss rests on a guess
+            }
+        }
+        return false;
     }
 
     /** Leaves out what the engine has created, including the place of its init program. */

@@ -31,7 +31,7 @@ class DataDirectoryTest {
 
         DataDirectory found = find(VOLUME_AT_DATA, "/app/db/wal").orElseThrow();
 
-        assertThat(found.storage(VOLUME_AT_DATA, "HINT"))
+        assertThat(found.storage(VOLUME_AT_DATA, "HINT", _ -> false))
                 .isEqualTo(new Storage(Medium.CONTAINER, "/app/db", "only /data would last"));
     }
 
@@ -40,7 +40,7 @@ class DataDirectoryTest {
         ofSystem = Optional.of("/memory/db");
         Mounts mounts = mounts(Map.of(Path.of("/memory"), Medium.TMPFS));
 
-        assertThat(find(mounts, "/app/generated.conf").orElseThrow().storage(mounts, "HINT"))
+        assertThat(find(mounts, "/app/generated.conf").orElseThrow().storage(mounts, "HINT", _ -> false))
                 .isEqualTo(new Storage(Medium.TMPFS, "/memory/db"));
     }
 
@@ -48,7 +48,7 @@ class DataDirectoryTest {
     void guessesTheOnlyTmpfsThatMayHoldData() {
         Mounts mounts = mounts(Map.of(Path.of("/tmp"), Medium.TMPFS, Path.of("/db"), Medium.TMPFS));
 
-        Storage storage = find(mounts).orElseThrow().storage(mounts, "HINT");
+        Storage storage = find(mounts).orElseThrow().storage(mounts, "HINT", _ -> false);
 
         assertThat(storage.directory()).isEqualTo("/db");
         assertThat(storage.reason()).contains("tmpfs", "if the data is elsewhere, name its directory HINT");
@@ -68,12 +68,40 @@ class DataDirectoryTest {
     }
 
     @Test
-    void keepsANamedDirectoryWhoseFilesAppearOnAVolume() {
+    void keepsANamedDirectoryWhoseFilesAppearOnAVolumeOnlyIfItIsALink() {
         named = Optional.of("/link");
 
         DataDirectory found = find(VOLUME_AT_DATA, "/data/wal").orElseThrow();
 
-        assertThat(found.storage(VOLUME_AT_DATA, "HINT").medium()).isEqualTo(Medium.VOLUME);
+        assertThat(found.storage(VOLUME_AT_DATA, "HINT", "/link"::equals).medium())
+                .isEqualTo(Medium.VOLUME);
+        assertThat(found.storage(VOLUME_AT_DATA, "HINT", _ -> false).medium()).isEqualTo(Medium.CONTAINER);
+    }
+
+    @Test
+    void doubtsALossIfAllFilesAreOnAVolumeBelowTheDirectory() {
+        named = Optional.of("/db");
+        Mounts mounts = mounts(Map.of(Path.of("/db/member"), Medium.VOLUME));
+
+        assertThat(find(mounts, "/db/member", "/db/member/wal").orElseThrow().isDoubtful(mounts))
+                .isTrue();
+        assertThat(find(mounts, "/db/member", "/db/wal").orElseThrow().isDoubtful(mounts))
+                .isFalse();
+    }
+
+    @Test
+    void takesADirectoryToBeInUseOnlyIfItWasSeenOrNamed() {
+        Mounts scratch = mounts(Map.of(Path.of("/scratch"), Medium.TMPFS));
+        assertThat(find(scratch).orElseThrow().isInUse(scratch)).isFalse();
+
+        named = Optional.of("/scratch");
+        assertThat(find(scratch, "/app/pid").orElseThrow().isInUse(scratch)).isTrue();
+
+        named = Optional.of("/db");
+        assertThat(find(scratch, "/db", "/app/pid").orElseThrow().isInUse(scratch))
+                .isFalse();
+        assertThat(find(scratch, "/db", "/db/wal").orElseThrow().isInUse(scratch))
+                .isTrue();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.schism.core.spi.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.image.ImageStore.Defaults;
+import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.system.ConfigurationImport;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
@@ -122,6 +123,20 @@ class DeployedStorageTest {
 
         assertThat(storage("services: {a: {image: 'etcd:3.6', command: etcd --log-level=info, volumes: ['a:/etcd']}}"))
                 .containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            /usr/bin/etcd --name=a                         ; false
+            sh -ec exec etcd --name=$HOSTNAME              ; false
+            sh -c [ -d /data/member ] || join && exec etcd ; true
+            /scripts/start.sh                              ; true
+            """)
+    void knowsWhichStartMayPrepareAnEmptyDirectory(String command, boolean expected) {
+        DeployedContainer container =
+                new DeployedContainer(Mounts.UNKNOWN, List.of(command.split(" ", -1)), List.of(), "");
+
+        assertThat(container.mayPrepareData("etcd", image)).isEqualTo(expected);
     }
 
     private static String container(String flag, String more) {
