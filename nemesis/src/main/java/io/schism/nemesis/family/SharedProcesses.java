@@ -85,7 +85,7 @@ public final class SharedProcesses {
      *
      * @param image see {@link ContainerControl#replace}
      */
-    public Hold replace(Node node, ContainerControl containers, Optional<String> image) {
+    public Hold replaceContainer(Node node, ContainerControl containers, Optional<String> image) {
         return hold(node, RequiredState.DEAD, containers::stop, () -> containers.replace(node, image));
     }
 

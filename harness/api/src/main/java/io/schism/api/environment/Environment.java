@@ -81,12 +81,12 @@ public interface Environment extends AutoCloseable {
     }
 
     /** Returns the control that replaces containers, or empty if the nodes run in none. */
-    default Optional<ContainerControl> containers() {
+    default Optional<ContainerControl> containerControl() {
         return Optional.empty();
     }
 
     /** Returns the control that hides names, or empty if the nodes are given each other's addresses. */
-    default Optional<NameControl> names() {
+    default Optional<NameControl> nameControl() {
         return Optional.empty();
     }
 

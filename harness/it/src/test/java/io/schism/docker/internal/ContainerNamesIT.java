@@ -112,7 +112,7 @@ class ContainerNamesIT {
         try (HiddenNames names = hide()) {
             for (Node node : List.of(ONE, TWO)) {
                 cluster.processes().kill(node);
-                cluster.containers().orElseThrow().replace(node, Optional.empty());
+                cluster.containerControl().orElseThrow().replace(node, Optional.empty());
                 cluster.processes().start(node);
 
                 assertThat(NAMES).noneMatch(name -> resolves(name, ""));
@@ -142,7 +142,7 @@ class ContainerNamesIT {
     }
 
     private static HiddenNames hide() {
-        return cluster.names().orElseThrow().hide(List.of(ONE));
+        return cluster.nameControl().orElseThrow().hide(List.of(ONE));
     }
 
     private static boolean resolves(String name, String options) {

@@ -21,7 +21,7 @@ record NodeInstaller(Controls controls, UpgradeControl upgrades) {
             upgrades.steps().install(node, build);
             try {
                 Hold stopped = image.isPresent()
-                        ? controls.processes().replace(node, containers(), image)
+                        ? controls.processes().replaceContainer(node, containers(), image)
                         : controls.processes().terminate(node);
                 controls.sharedBuilds().installed(node, upgrades.name(build));
                 return stopped;

@@ -69,7 +69,7 @@ record ReplaceContainer(List<Node> nodes, SharedProcesses processes, ContainerCo
     @Override
     public ActiveFault inject() {
         Map<Node, Container> before = nodes.stream().collect(Collectors.toMap(node -> node, containers::inspect));
-        PerNode<Hold> holds = PerNode.of(nodes, node -> processes.replace(node, containers, Optional.empty()));
+        PerNode<Hold> holds = PerNode.of(nodes, node -> processes.replaceContainer(node, containers, Optional.empty()));
         // A replacement cannot be undone, but another fault may keep a later lookup from showing it.
         Map<Node, Reading> readings = new ConcurrentHashMap<>();
         return ActiveFault.of(

@@ -70,7 +70,9 @@ class ReplaceContainerTest {
         try (ActiveFault fault = inject()) {
             Verification first = fault.verify();
             cluster.containers().freezeNames();
-            processes.replace(node, cluster.containers(), Optional.empty()).close();
+            processes
+                    .replaceContainer(node, cluster.containers(), Optional.empty())
+                    .close();
 
             assertThat(first.verified()).isTrue();
             assertThat(fault.verify()).isEqualTo(first);
@@ -100,8 +102,8 @@ class ReplaceContainerTest {
     void rollsBackForCallerThatHasTheNodesLock() {
         cluster.containers().failReplacements();
 
-        assertThatThrownBy(() ->
-                        processes.settled(node, () -> processes.replace(node, cluster.containers(), Optional.empty())))
+        assertThatThrownBy(() -> processes.settled(
+                        node, () -> processes.replaceContainer(node, cluster.containers(), Optional.empty())))
                 .isInstanceOf(FaultException.class);
         assertThat(cluster.healthy()).isTrue();
     }

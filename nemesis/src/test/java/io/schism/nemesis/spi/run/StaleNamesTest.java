@@ -85,7 +85,7 @@ class StaleNamesTest {
     private void replace() {
         cluster.controls()
                 .processes()
-                .replace(node, cluster.containers(), Optional.empty())
+                .replaceContainer(node, cluster.containers(), Optional.empty())
                 .close();
     }
 

@@ -223,10 +223,10 @@ public final class FaultPlanning {
                 .add(MessageControl.class, view.messages())
                 .add(ClockControl.class, environment.clocks())
                 .add(FreezeControl.class, environment.freezer())
-                .add(ContainerControl.class, environment.containers())
+                .add(ContainerControl.class, environment.containerControl())
                 .add(CpuControl.class, environment.cpu())
                 .add(MemoryControl.class, environment.memory())
-                .add(NameControl.class, environment.names())
+                .add(NameControl.class, environment.nameControl())
                 .add(NameCache.Source.class, environment.nameCaches())
                 .add(UpgradeControl.class, new RunBuilds(configuration, environment, system))
                 .add(DiskControl.class, environment.disks());

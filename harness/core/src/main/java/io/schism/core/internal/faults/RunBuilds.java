@@ -57,7 +57,7 @@ final class RunBuilds implements UpgradeControl {
             return Optional.of("--set " + Upgrades.TO + " names " + target.get()
                     + ", which is already under test; choose another image");
         }
-        Optional<ContainerControl> containers = environment.containers();
+        Optional<ContainerControl> containers = environment.containerControl();
         return containers.isEmpty()
                 ? Optional.of("Schism cannot replace these containers; use --compose")
                 : containers

@@ -214,7 +214,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     }
 
     @Override
-    public Optional<NameControl> names() {
+    public Optional<NameControl> nameControl() {
         return Optional.of(names);
     }
 

@@ -407,7 +407,7 @@ abstract class ContainerEnvironment
     }
 
     @Override
-    public Optional<ContainerControl> containers() {
+    public Optional<ContainerControl> containerControl() {
         return Optional.of(replacement);
     }
 
