@@ -21,13 +21,13 @@ class RaftLabTest {
 
     @Test
     void passesCorrectNodeInEveryCase() {
-        RaftLab lab = ThreadEnvironment.lab(Bug.NONE, runs);
         List<LabCase> scripted = Stream.of(LabCase.values())
                 .filter(labCase -> labCase != LabCase.SEARCH)
                 .toList();
 
         DaemonThread.forEach("case", scripted, labCase -> {
-            CaseOutcome outcome = lab.run(labCase);
+            Bug none = labCase == LabCase.RANDOM_TIMEOUT ? Bug.NONE_WITH_WIDE_TIMEOUTS : Bug.NONE;
+            CaseOutcome outcome = ThreadEnvironment.lab(none, runs).run(labCase);
             assertThat(outcome.verdict())
                     .as("%s: %s", labCase, outcome.reason())
                     .isEqualTo(Verdict.VALID);

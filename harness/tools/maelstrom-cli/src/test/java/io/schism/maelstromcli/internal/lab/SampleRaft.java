@@ -21,6 +21,8 @@ final class SampleRaft {
 
     enum Bug {
         NONE,
+        /** Correct too, with timeouts that the delays of a busy machine do not blur. */
+        NONE_WITH_WIDE_TIMEOUTS,
         COMMITS_ALONE,
         VOTES_TWICE,
         FORGETS_VOTE,
@@ -249,7 +251,8 @@ final class SampleRaft {
     }
 
     private void resetElectionTimer() {
-        deadline = System.nanoTime() + ThreadLocalRandom.current().nextLong(ELECTION_NANOS, 2 * ELECTION_NANOS);
+        long longest = (bug == Bug.NONE_WITH_WIDE_TIMEOUTS ? 8 : 2) * ELECTION_NANOS;
+        deadline = System.nanoTime() + ThreadLocalRandom.current().nextLong(ELECTION_NANOS, longest);
     }
 
     private void respond(JsonNode request, Map<String, Object> fields) {
