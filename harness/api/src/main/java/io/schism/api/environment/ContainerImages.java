@@ -28,6 +28,11 @@ public interface ContainerImages {
         return false;
     }
 
+    /** Returns what all tags of an image share; empty if the engine does not have the image. */
+    default Optional<String> idOf(String image) {
+        return Optional.empty();
+    }
+
     /**
      * Runs a command to completion in a temporary container without a network. Pulls the image if necessary. The
      * output may be that of an earlier call with the same image and command.

@@ -145,6 +145,13 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
     }
 
     @Override
+    public Optional<String> idOf(String image) {
+        TestcontainersLibrary.require();
+        DockerEngine engine = DockerEngine.connect();
+        return Optional.of(image).filter(engine::contains).map(engine::imageId);
+    }
+
+    @Override
     public String run(String image, List<String> command) {
         TestcontainersLibrary.require();
         DockerEngine engine = DockerEngine.connect();

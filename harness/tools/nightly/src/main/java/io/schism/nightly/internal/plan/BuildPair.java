@@ -97,12 +97,34 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
         String own = target.find(TestKey.IMAGE)
                 .or(() -> imageOfCompose(plugins, kept, progress))
                 .orElseThrow();
-        BuildPair pair = target.has(TestKey.IMAGE) || own.startsWith(ImageStore.COMPOSE_BUILD)
-                ? ofImages(kept, own, against, versionOf)
-                : ofImages(kept, against, own, versionOf);
+        BuildPair pair = (target.has(TestKey.IMAGE) || own.startsWith(ImageStore.COMPOSE_BUILD)
+                        ? ofImages(kept, own, against, versionOf)
+                        : ofFileImage(kept, own, against, versionOf))
+                .withImagesCompared(plugins, progress);
         return pair.builds.identical()
                 ? pair
                 : pair.withUpgrade(plugins, pair.flagsOfCompose(plugins, progress), progress);
+    }
+
+    /** Takes the reference for the next image, unless it has the same version, as the release of a patched build has. */
+    static BuildPair ofFileImage(TestSpec target, String own, String against, Function<TestSpec, String> versionOf) {
+        BuildPair upgrade = ofImages(target, against, own, versionOf);
+        return upgrade.hasTwoVersions() || upgrade.builds.tested().version().isEmpty()
+                ? upgrade
+                : ofImages(target, own, against, versionOf);
+    }
+
+    /** Two tags may name one image, which has no upgrade to rehearse. */
+    private BuildPair withImagesCompared(Plugins plugins, Consumer<String> progress) {
+        boolean same = options(plugins, test, progress)
+                .containers()
+                .flatMap(engine -> engine.idOf(test.get(TestKey.IMAGE))
+                        .filter(id -> engine.idOf(builds.against()).equals(Optional.of(id))))
+                .isPresent();
+        return same
+                ? new BuildPair(
+                        test, new PinnedBuilds(builds.tested(), builds.reference(), builds.against(), false, true, ""))
+                : this;
     }
 
     /** Reads the flags as {@code --from} does, because a member starts despite a variable that it no longer knows. */
@@ -134,7 +156,8 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
             Plugins plugins, TestSpec target, List<String> deployed, boolean named, Consumer<String> progress) {
         return reference(target)
                 .flatMap(against -> target.has(TestKey.IMAGE)
-                        ? Optional.of(ofImages(target, against, test -> versionInImage(plugins, test, progress)))
+                        ? Optional.of(ofImages(target, against, test -> versionInImage(plugins, test, progress))
+                                .withImagesCompared(plugins, progress))
                         : Optional.of(new BuildPair(target, PinnedBuilds.of(plugins, target)))
                                 .filter(programs -> !programs.builds.released() && programs.hasTwoVersions())
                                 .filter(programs -> programs.canInstall(plugins, progress)))

@@ -46,7 +46,11 @@ public final class Rollouts {
                 .flatMap(fault -> Rollout.of(fault).stream())
                 .flatMap(rollout -> rollout.members().stream())
                 .forEach(member -> metrics.merge(UNCHANGED, member.stoppedAt() / 1e6, Math::min));
-        if (faults.stream().noneMatch(fault -> fault.family().equals(FaultPeriod.UPGRADE))) {
+        if (faults.stream()
+                .filter(fault -> fault.family().equals(FaultPeriod.UPGRADE))
+                .allMatch(fault -> Rollout.of(fault)
+                        .filter(rollout -> rollout.members().isEmpty())
+                        .isPresent())) {
             metrics.put(UNCHANGED, Double.MAX_VALUE);
         }
         return metrics;

@@ -243,7 +243,30 @@ class RehearsalTest {
                 rollout(true, Rollout.Outcome.FAILED, ""));
 
         assertThat(Rollouts.metrics(OLD, NEW, faults, AvailabilityMetrics.in(null)))
-                .isEqualTo(Map.of("rollouts." + NEW, 1.0));
+                .containsOnlyKeys("rollouts." + NEW, "unchangedUntilMs")
+                .containsEntry("rollouts." + NEW, 1.0);
+    }
+
+    @Test
+    void anUpgradeThatStoppedNoMemberHasChangedNothing() {
+        List<FaultPeriod> faults = List.of(rollout(false, Rollout.Outcome.INCOMPLETE, ""));
+
+        assertThat(Rollouts.metrics(OLD, NEW, faults, AvailabilityMetrics.in(null)))
+                .isEqualTo(Map.of("unchangedUntilMs", Double.MAX_VALUE));
+    }
+
+    @Test
+    void testsThePatchedImageOfAComposeFileAgainstItsRelease() {
+        TestSpec etcd = TestSpec.parse("--system etcd");
+
+        assertThat(BuildPair.ofFileImage(etcd, "a/patched", "a/release", _ -> OLD)
+                        .builds()
+                        .against())
+                .isEqualTo("a/release");
+        assertThat(BuildPair.ofFileImage(etcd, "a/today", "a/next", _ -> "")
+                        .builds()
+                        .against())
+                .isEqualTo("a/today");
     }
 
     @Test
