@@ -45,6 +45,7 @@ class TestFileTest {
             image: etcd:3.7
             helper-image: debian
             from: /etcd.yaml
+            storage: ["tmpfs:/data"]
             data: /backup.db
             confine: true
             arg: [--verbose, "a,b", "@file"]

@@ -277,8 +277,7 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Starts polling the status of the nodes. Returns null if the system does not support {@link Replica}. */
-    @Nullable
-    ReplicaWatch watchReplicas() {
+    @Nullable ReplicaWatch watchReplicas() {
         return system.capabilities().contains(Replica.class)
                 ? ReplicaWatch.start(
                         system, environment(), events, configuration.get(TestKey.PRELOAD), configuration.sweeps())

@@ -92,7 +92,9 @@ final class TrialStart {
                 .reuseOr(
                         new AnswerCache.Key(file, Optional.empty()),
                         () -> new AnswerCache.Answer(Json.line(buildOrPull()), false));
-        Json.mapper().readTree(failures).forEachEntry((service, reason) -> leftOut.add(service, reason.asString(), ""));
+        Json.mapper()
+                .readTree(failures)
+                .forEachEntry((service, reason) -> leftOut.add(service, reason.asString(""), ""));
         selection.requireExpected();
     }
 

@@ -52,8 +52,7 @@ public interface AgentControl {
     /** Makes the proxy terminate TLS, with keys that it gets through {@link Listeners#sendKeys}. */
     void terminateTls();
 
-    @Nullable
-    Bypass tlsPassedThrough();
+    @Nullable Bypass tlsPassedThrough();
 
     /** Sets whether the proxy holds peer traffic until the harness forwards it, drops it or resets its connection. */
     void intercept(boolean enabled);
@@ -76,8 +75,7 @@ public interface AgentControl {
     /** Reports file operations to {@link Listeners#on} with the given number, and returns a handle. */
     long listen(Node node, Interest interest, long listener);
 
-    @Nullable
-    String damageUnsupportedReason(Damage damage);
+    @Nullable String damageUnsupportedReason(Damage damage);
 
     Damage.Result damage(Node node, Damage damage, long seed);
 

@@ -109,7 +109,7 @@ class SteppedProcessIT {
                 SteppedProcess.start(java(Spinner.class, done), directory, directory.resolve("log"), CLOCK_NANOS)) {
             process.awaitIdle(() -> 0);
 
-            assertThat(done).exists();
+            assertThat(done).as("%s", process.threadStates()).exists();
         }
     }
 
