@@ -19,6 +19,21 @@ public record NameCache(Duration answers, Duration failures) {
     /** A longer cache keeps a member out for too long to be an excuse. */
     public static final Duration LONGEST_ALLOWANCE = Duration.ofMinutes(2);
 
+    /** Returns the time to allow for a cached address, which is zero if the node keeps it for too long. */
+    public Duration addressAllowance() {
+        return isAllowed(answers) ? answers : Duration.ZERO;
+    }
+
+    /** Returns the time to allow for a cached failure, which is zero if the node keeps it for too long. */
+    public Duration failureAllowance() {
+        return isAllowed(failures) ? failures : Duration.ZERO;
+    }
+
+    /** Returns whether a run allows for a result that is cached for this long. */
+    public static boolean isAllowed(Duration time) {
+        return time.compareTo(LONGEST_ALLOWANCE) <= 0;
+    }
+
     /** Reads the caches of nodes that find each other by name. Thread-safe. */
     @FunctionalInterface
     public interface Source {

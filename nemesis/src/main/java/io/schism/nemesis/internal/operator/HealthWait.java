@@ -107,8 +107,7 @@ final class HealthWait {
         return referee.limit()
                 .plus(controls.find(Control.NAME_CACHES).stream()
                         .flatMap(caches -> controls.nodes().stream().map(caches::of))
-                        .map(NameCache::answers)
-                        .filter(time -> time.compareTo(NameCache.LONGEST_ALLOWANCE) <= 0)
+                        .map(NameCache::addressAllowance)
                         .max(Comparator.naturalOrder())
                         .orElse(Duration.ZERO));
     }

@@ -59,7 +59,7 @@ final class StaleNames {
     /** The longest time for which a node keeps something stale. */
     private record Allowance(Stale stale, Duration time) {
         boolean granted() {
-            return time.compareTo(NameCache.LONGEST_ALLOWANCE) <= 0;
+            return NameCache.isAllowed(time);
         }
     }
 

@@ -4,7 +4,6 @@ import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.control.Control;
-import io.schism.nemesis.control.NameCache;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.nemesis.family.Controls;
@@ -149,8 +148,7 @@ final class StopExemptions {
     /** Returns for how long a node may still see a failed lookup after the name has returned. */
     private Duration failureCache(Node node) {
         return controls.find(Control.NAME_CACHES)
-                .map(caches -> caches.of(node).failures())
-                .filter(time -> time.compareTo(NameCache.LONGEST_ALLOWANCE) <= 0)
+                .map(caches -> caches.of(node).failureAllowance())
                 .orElse(Duration.ZERO);
     }
 
