@@ -26,8 +26,8 @@ public final class Settings {
      */
     public static Settings of(List<Parameter<?>> declared, Map<String, String> overrides) {
         List<String> names = declared.stream().<String>map(Parameter::name).toList();
-        for (String name : overrides.keySet()) {
-            if (!name.equals(Upgrades.TO) && declared.stream().noneMatch(setting -> setting.matches(name))) {
+        for (String name : Upgrades.withoutTarget(overrides).keySet()) {
+            if (declared.stream().noneMatch(setting -> setting.matches(name))) {
                 throw unknown(name, names);
             }
         }

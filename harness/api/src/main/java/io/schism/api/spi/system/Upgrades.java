@@ -24,7 +24,7 @@ public interface Upgrades {
      */
     UpgradeControl.Steps upgrades(Environment environment, Placement placement);
 
-    /** Returns the settings other than {@link #TO}, in their order. */
+    /** Returns the settings other than {@link #TO}, in their order. Nodes start alike, whatever they change to. */
     static Map<String, String> withoutTarget(Map<String, String> settings) {
         Map<String, String> others = new LinkedHashMap<>(settings);
         others.remove(TO);

@@ -25,10 +25,12 @@ import io.schism.results.spi.spec.TestSpec;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -137,11 +139,11 @@ public final class RunOptions {
 
     /** Includes the defaults, so that the nodes have the settings that the system reports. */
     private Map<String, String> composeVariables(DatabaseProvider system) {
+        SequencedMap<String, String> settings = new LinkedHashMap<>();
+        system.parameters().forEach(setting -> settings.put(setting.name(), setting.defaultValue()));
+        test.get(TestKey.SET).forEach((name, value) -> settings.putLast(name, Secrets.reveal(value)));
         Map<String, String> variables = new TreeMap<>();
-        system.parameters()
-                .forEach(setting -> variables.put(Compose.variableFor(setting.name()), setting.defaultValue()));
-        test.get(TestKey.SET).forEach((name, value) -> variables.put(Compose.variableFor(name), Secrets.reveal(value)));
-        variables.remove(Compose.variableFor(Upgrades.TO)); // the nodes start alike, whatever they change to
+        Upgrades.withoutTarget(settings).forEach((name, value) -> variables.put(Compose.variableFor(name), value));
         return variables;
     }
 
