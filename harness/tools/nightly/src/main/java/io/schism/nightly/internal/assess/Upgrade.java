@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param noUpgrade why the versions do not support the upgrade; empty if they do
  * @param noRollback the same for the way back
  * @param flags the number of the user's flags about which both builds were asked
+ * @param unchecked what could not be checked before the runs, each with the reason
  */
 public record Upgrade(
         String from,
@@ -27,11 +28,26 @@ public record Upgrade(
         String noUpgrade,
         String noRollback,
         int flags,
-        List<RejectedFlag> rejected) {
+        List<RejectedFlag> rejected,
+        List<String> unchecked) {
     public Upgrade {
         // Sorted, because the plan's digest depends on the order.
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
         rejected = List.copyOf(rejected);
+        unchecked = List.copyOf(unchecked);
+    }
+
+    /** Creates an upgrade of which no check has failed. */
+    public Upgrade(
+            String from,
+            String to,
+            String start,
+            Map<String, String> settings,
+            String noUpgrade,
+            String noRollback,
+            int flags,
+            List<RejectedFlag> rejected) {
+        this(from, to, start, settings, noUpgrade, noRollback, flags, rejected, List.of());
     }
 
     /** Names both builds, as in {@code from 3.5.37 to 3.6.18}. */
@@ -81,7 +97,8 @@ public record Upgrade(
                 String.join("; also, ", obstacles),
                 noRollback,
                 rejected.isEmpty() ? flags : 0,
-                List.of());
+                List.of(),
+                unchecked);
     }
 
     private List<RejectedFlag> rejectedByNewer() {

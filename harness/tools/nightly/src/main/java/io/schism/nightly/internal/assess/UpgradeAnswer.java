@@ -223,6 +223,7 @@ public record UpgradeAnswer(
         } else if (faulty.upgrades() > 0 && faulty.rollbacks() == 0) {
             parts.add("the rollback under faults (increase --budget)");
         }
+        parts.addAll(upgrade.unchecked());
         parts.addAll(unrehearsed);
         return parts;
     }

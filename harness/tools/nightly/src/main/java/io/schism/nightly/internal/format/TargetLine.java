@@ -40,7 +40,8 @@ public record TargetLine(
             String noUpgrade,
             String noRollback,
             int flags,
-            List<RejectedFlag> rejected) {}
+            List<RejectedFlag> rejected,
+            @Omissible List<String> unchecked) {}
 
     /** A flag that one version of an {@link Upgrade} rejects. */
     public record RejectedFlag(String version, String flag, String replacement) {}

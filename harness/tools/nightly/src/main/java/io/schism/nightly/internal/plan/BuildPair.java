@@ -18,6 +18,7 @@ import io.schism.nightly.internal.plan.PinnedBuilds.Build;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,26 +102,31 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
                         ? ofImages(kept, own, against, versionOf)
                         : ofFileImage(kept, own, against, versionOf))
                 .withImagesCompared(plugins, progress);
-        return pair.builds.identical()
-                ? pair
-                : pair.withUpgrade(plugins, pair.flagsOfCompose(plugins, progress), progress);
+        return pair.builds.identical() ? pair : pair.withUpgradeOfCompose(plugins, progress);
     }
 
     /** Takes the reference for the next image, unless it has the same version, as the release of a patched build has. */
     static BuildPair ofFileImage(TestSpec target, String own, String against, Function<TestSpec, String> versionOf) {
-        BuildPair upgrade = ofImages(target, against, own, versionOf);
+        Map<String, String> versions = new HashMap<>();
+        Function<TestSpec, String> once =
+                test -> versions.computeIfAbsent(test.get(TestKey.IMAGE), _ -> versionOf.apply(test));
+        BuildPair upgrade = ofImages(target, against, own, once);
         return upgrade.hasTwoVersions() || upgrade.builds.tested().version().isEmpty()
                 ? upgrade
-                : ofImages(target, own, against, versionOf);
+                : ofImages(target, own, against, once);
+    }
+
+    private BuildPair withImagesCompared(Plugins plugins, Consumer<String> progress) {
+        return options(plugins, test, progress)
+                .containers()
+                .map(engine -> withImagesCompared(engine::idOf))
+                .orElse(this);
     }
 
     /** Two tags may name one image, which has no upgrade to rehearse. */
-    private BuildPair withImagesCompared(Plugins plugins, Consumer<String> progress) {
-        boolean same = options(plugins, test, progress)
-                .containers()
-                .flatMap(engine -> engine.idOf(test.get(TestKey.IMAGE))
-                        .filter(id -> engine.idOf(builds.against()).equals(Optional.of(id))))
-                .isPresent();
+    BuildPair withImagesCompared(Function<String, Optional<String>> idOf) {
+        Optional<String> id = idOf.apply(test.get(TestKey.IMAGE));
+        boolean same = id.isPresent() && id.equals(idOf.apply(builds.against()));
         return same
                 ? new BuildPair(
                         test, new PinnedBuilds(builds.tested(), builds.reference(), builds.against(), false, true, ""))
@@ -128,22 +134,28 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
     }
 
     /** Reads the flags as {@code --from} does, because a member starts despite a variable that it no longer knows. */
-    private Flags flagsOfCompose(Plugins plugins, Consumer<String> progress) {
+    private BuildPair withUpgradeOfCompose(Plugins plugins, Consumer<String> progress) {
         if (!hasTwoVersions()) {
-            return Flags.NONE;
+            return withUpgrade(plugins, Flags.NONE, List.of(), progress);
         }
         TestSpec file = test.only(key ->
                         List.of(TestKey.SYSTEM, TestKey.IMAGE, TestKey.AGAINST).contains(key))
                 .with(TestKey.ENV, plugins.environmentForContainers().name())
                 .with(TestKey.FROM, test.get(TestKey.COMPOSE));
+        Flags flags;
         try {
-            return new BuildPair(file, builds)
+            flags = new BuildPair(file, builds)
                     .withSettingsOfFile(plugins, _ -> {})
                     .flags(plugins, FromFile.peek(file, plugins).flags(), progress);
         } catch (InputException | EnvironmentException e) {
             progress.accept("flags: not checked: " + e.getMessage());
-            return Flags.NONE;
+            return withUpgrade(
+                    plugins,
+                    Flags.NONE,
+                    List.of("whether the newer version accepts your flags (" + e.getMessage() + ")"),
+                    progress);
         }
+        return withUpgrade(plugins, flags, List.of(), progress);
     }
 
     private Flags flags(Plugins plugins, List<String> deployed, Consumer<String> progress) {
@@ -169,7 +181,7 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
                                                         .tested()
                                                         .version()
                                                         .isEmpty()))
-                        ? pair.withUpgrade(plugins, pair.flags(plugins, deployed, progress), progress)
+                        ? pair.withUpgrade(plugins, pair.flags(plugins, deployed, progress), List.of(), progress)
                         : pair);
     }
 
@@ -304,7 +316,7 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
         return test.has(TestKey.IMAGE) && !builds.identical();
     }
 
-    private BuildPair withUpgrade(Plugins plugins, Flags flags, Consumer<String> progress) {
+    private BuildPair withUpgrade(Plugins plugins, Flags flags, List<String> unchecked, Consumer<String> progress) {
         String start = older().find(buildKey(test)).orElse("");
         String from = (testsOlder() ? builds.tested() : builds.reference()).version();
         String to = (testsOlder() ? builds.reference() : builds.tested()).version();
@@ -321,7 +333,8 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
                         .or(() -> paths.rollbackDeniedReason(from, to, options(plugins, older(), progress)))
                         .orElse(""),
                 flags.asked(),
-                flags.rejected());
+                flags.rejected(),
+                unchecked);
         boolean asWritten = test.has(TestKey.COMPOSE);
         if (asWritten) {
             upgrade = upgrade.withFixedFlags();

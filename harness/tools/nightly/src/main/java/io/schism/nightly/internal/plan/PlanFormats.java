@@ -74,7 +74,15 @@ public final class PlanFormats {
                 .map(flag -> new TargetLine.RejectedFlag(flag.version(), flag.flag(), flag.replacement()))
                 .toList();
         return new TargetLine.Upgrade(
-                it.from(), it.to(), it.start(), it.settings(), it.noUpgrade(), it.noRollback(), it.flags(), rejected);
+                it.from(),
+                it.to(),
+                it.start(),
+                it.settings(),
+                it.noUpgrade(),
+                it.noRollback(),
+                it.flags(),
+                rejected,
+                it.unchecked());
     }
 
     private static StoredPlan plan(CampaignPlanFile file) {
@@ -123,6 +131,14 @@ public final class PlanFormats {
                 .map(flag -> new RejectedFlag(flag.version(), flag.flag(), flag.replacement()))
                 .toList();
         return new Upgrade(
-                it.from(), it.to(), it.start(), it.settings(), it.noUpgrade(), it.noRollback(), it.flags(), rejected);
+                it.from(),
+                it.to(),
+                it.start(),
+                it.settings(),
+                it.noUpgrade(),
+                it.noRollback(),
+                it.flags(),
+                rejected,
+                it.unchecked());
     }
 }

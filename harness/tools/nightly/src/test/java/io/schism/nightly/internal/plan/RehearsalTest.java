@@ -35,6 +35,7 @@ import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -270,6 +271,38 @@ class RehearsalTest {
     }
 
     @Test
+    void asksOnceForTheVersionOfEachImage() {
+        List<String> asked = new ArrayList<>();
+
+        var _ = BuildPair.ofFileImage(TestSpec.parse("--system etcd"), "a/patched", "a/release", test -> {
+            asked.add(test.get(TestKey.IMAGE));
+            return OLD;
+        });
+
+        assertThat(asked).containsExactlyInAnyOrder("a/patched", "a/release");
+    }
+
+    @Test
+    void twoTagsAreOneImageOnlyIfTheirIdsAreKnownAndEqual() {
+        BuildPair pair = BuildPair.ofImages(TestSpec.parse("--system ratis --image a:2"), "a:1", _ -> "");
+
+        assertThat(pair.withImagesCompared(_ -> Optional.of("id")).builds().identical())
+                .isTrue();
+        assertThat(pair.withImagesCompared(Optional::of).builds().identical()).isFalse();
+        assertThat(pair.withImagesCompared(_ -> Optional.empty()).builds().identical())
+                .isFalse();
+    }
+
+    @Test
+    void theAnswerNamesFlagsThatWereNotChecked() {
+        String unchecked = "whether the newer version accepts your flags (no such file)";
+        Upgrade upgrade =
+                new Upgrade(OLD, NEW, "3.6", Map.of(), "", "", 0, List.of(), List.of(unchecked)).withFixedFlags();
+
+        assertThat(answer(report(target(upgrade))).notRehearsed()).contains(unchecked);
+    }
+
+    @Test
     void ordersImagesWithoutVersionsByTheirTags() {
         TestSpec test = TestSpec.parse("--system ratis --image host:5000/store:9");
 
@@ -368,8 +401,11 @@ class RehearsalTest {
     }
 
     private static CampaignTarget target(String noUpgrade, String noRollback, RejectedFlag flag) {
-        Upgrade upgrade =
-                new Upgrade(OLD, NEW, "3.6", Map.of("upgrade-to", "3.7"), noUpgrade, noRollback, 1, List.of(flag));
+        return target(
+                new Upgrade(OLD, NEW, "3.6", Map.of("upgrade-to", "3.7"), noUpgrade, noRollback, 1, List.of(flag)));
+    }
+
+    private static CampaignTarget target(Upgrade upgrade) {
         TestSpec options = TestSpec.parse("--system etcd --binary 3.7 --against 3.6 --set tls=mutual");
         return Plans.target(
                         SampleRuns.ETCD, options, List.of("store"), List.of("kill@one"), 1, Map.of(), "etcd, lock-step")
