@@ -139,6 +139,26 @@ class CheckStoredRunTest extends RecognitionFixture {
                 .containsExactlyInAnyOrder(BUG, "data-not-kept");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "50, true"})
+    void storedTraceIsExcusedOnlyBeforeLostDataDirectory(int lostAt, boolean excused) throws IOException {
+        loseData(lostAt);
+        call("b", 0, 110, "write", 3L, 3L);
+        call("b", 0, 120, "write", 4L, 4L);
+        call("b", 2, 121, "read", null, 3L);
+        Path trace = Files.writeString(directory.resolve("raft.jsonl"), """
+                {"time":0,"event":"bootstrapped","voters":["a","b","c"]}
+                {"time":2000000000,"event":"sent","type":"vote","from":"b","to":"a","term":1}
+                {"time":3000000000,"event":"sent","type":"vote-response","from":"b","to":"c","term":1}
+                """);
+        store(Baseline.EMPTY, false, RaftTraceReader.check(trace).result(ProtocolMode.AUTO));
+
+        assertThat(assertCheck(1, "invalid").contains("excused as known")).isEqualTo(excused);
+
+        Files.delete(directory.resolve("verdict.json"));
+        assertThat(assertCheck(1, "invalid").contains("excused as known")).isEqualTo(excused);
+    }
+
     private void loseData(int second) {
         DataLoss loss = new DataLoss(second * 1_000_000_000L, "n1", "/data", "it is on tmpfs", "mount a volume");
         operations.add(new Operation(

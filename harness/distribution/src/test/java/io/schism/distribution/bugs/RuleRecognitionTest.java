@@ -12,6 +12,7 @@ import io.schism.checkers.spi.raft.ProtocolReport.Occurrence;
 import io.schism.checkers.spi.raft.SequenceDiagram.Step;
 import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spi.run.FirstLoss;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -245,7 +246,8 @@ final class RuleRecognitionTest extends RecognitionFixture {
         ApplicableBugs bugs = new ApplicableBugs(
                 KnownBug.parse("- {id: mine, reason: r, max-violations: 3, match: [{anomaly: ack-kept}]}"),
                 ApplicableBugs.NONE.system(),
-                Map.of());
+                Map.of(),
+                FirstLoss.NONE);
         assertThat(excuses(bugs, finding("ack-kept", "restarted", 2), finding("ack-kept", "powerLost", count)))
                 .containsOnly(expected);
     }

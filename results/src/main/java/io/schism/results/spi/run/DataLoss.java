@@ -36,7 +36,7 @@ public record DataLoss(long time, String node, String directory, String reason, 
         return value;
     }
 
-    private static Optional<DataLoss> of(Operation operation) {
+    static Optional<DataLoss> of(Operation operation) {
         return Phase.of(operation).orElse(null) == Phase.DATA_LOST
                         && operation.value() instanceof Map<?, ?> value
                         && value.get("node") instanceof String node
@@ -57,7 +57,7 @@ public record DataLoss(long time, String node, String directory, String reason, 
         List<DataLoss> losses = new ArrayList<>();
         for (Operation operation : run.activity().nemesis()) {
             of(operation)
-                    .filter(loss -> loss.time <= time.orElse(Long.MAX_VALUE) && nodes.add(loss.node))
+                    .filter(loss -> new FirstLoss(OptionalLong.of(loss.time)).mayPrecede(time) && nodes.add(loss.node))
                     .ifPresent(losses::add);
         }
         if (losses.isEmpty()) {

@@ -8,6 +8,7 @@ import io.schism.results.spi.cluster.CauseContext;
 import io.schism.results.spi.cluster.ViolationCalls;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.DataLoss;
+import io.schism.results.spi.run.FirstLoss;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
 import java.util.Optional;
@@ -28,13 +29,12 @@ public final class Causes {
 
     /** Returns the data directories that were lost before any violation of a checked run. */
     private static Optional<Cause> lossBeforeViolation(RunRecord run) {
-        if (DataLoss.before(run, OptionalLong.empty()).isEmpty()) {
-            return Optional.empty();
-        }
+        FirstLoss loss = FirstLoss.of(run);
         return Stream.ofNullable(run.result())
                 .flatMap(result -> Failure.in(result).stream().flatMap(failure -> times(failure, result)))
-                .flatMap(time -> DataLoss.before(run, time).stream())
-                .findFirst();
+                .filter(loss::mayPrecede)
+                .findFirst()
+                .flatMap(time -> DataLoss.before(run, time));
     }
 
     /** Returns the times of a failure's listed violations, and its own. */

@@ -11,7 +11,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.run.Cause;
-import io.schism.results.spi.run.DataLoss;
+import io.schism.results.spi.run.FirstLoss;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -38,10 +37,12 @@ import java.util.stream.Stream;
  *
  * @param list the bugs, in the order in which a violation is compared with them
  * @param settings the description of the cluster
+ * @param loss from when on they explain nothing
  */
-public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, String> settings) {
+public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, String> settings, FirstLoss loss) {
     /** No bugs. */
-    public static final ApplicableBugs NONE = new ApplicableBugs(List.of(), new KnownBugs() {}, Map.of());
+    public static final ApplicableBugs NONE =
+            new ApplicableBugs(List.of(), new KnownBugs() {}, Map.of(), FirstLoss.NONE);
 
     /** Returns the bugs of a run: those that a baseline defines, followed by the others that its system lists. */
     public static ApplicableBugs of(DatabaseProvider provider, RunInfo run, List<KnownBug> baseline) {
@@ -65,7 +66,8 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
                         .filter(bug -> bug.appliesTo(settings) && bug.affects(settings.getOrDefault("version", "")))
                         .toList(),
                 KnownBugs.of(provider),
-                settings);
+                settings,
+                FirstLoss.NONE);
     }
 
     /**
@@ -80,7 +82,12 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
     }
 
     ApplicableBugs only(Predicate<KnownBug> selected) {
-        return new ApplicableBugs(list.stream().filter(selected).toList(), system, settings);
+        return new ApplicableBugs(list.stream().filter(selected).toList(), system, settings, loss);
+    }
+
+    /** Returns these bugs for a run that may have lost data. */
+    public ApplicableBugs until(FirstLoss first) {
+        return new ApplicableBugs(list, system, settings, first);
     }
 
     /** Returns the bug to which a failure is attributed. */
@@ -91,29 +98,20 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
     /** Returns the first bug that explains a violation of a run whose record has the whole history. */
     public Optional<KnownBug> behind(RunRecord run, Evidence evidence) {
         Violation violation = new Surroundings(run, HistoryArchive.of(run.history()), system).violation(run, evidence);
-        return list.stream().filter(bug -> explains(bug, violation)).findFirst();
+        ApplicableBugs ofRun = until(FirstLoss.of(run));
+        return list.stream().filter(bug -> ofRun.explains(bug, violation)).findFirst();
     }
 
     /** Excuses the broken rules that a bug explains by the trace alone, unless their total exceeds its limit. */
     public ProtocolReport excuse(ProtocolReport report) {
-        return excuseBefore(Long.MAX_VALUE, report);
-    }
-
-    /** Like {@link #excuse}, but only for findings whose violations are all known to precede a time. */
-    public ProtocolReport excuseBefore(long time, ProtocolReport report) {
         Map<KnownBug, Long> totals = new HashMap<>();
         report.findings()
                 .forEach(
                         finding -> explaining(finding).ifPresent(bug -> totals.merge(bug, finding.count(), Long::sum)));
         return report.excusing(finding -> explaining(finding)
                 .filter(bug -> totals.getOrDefault(bug, 0L) <= bug.maxViolations())
-                .filter(bug -> time == Long.MAX_VALUE || bug.documented() || precedes(finding, time))
+                .filter(bug -> bug.documented() || !loss.mayPrecede(finding.count(), finding.occurrences()))
                 .map(KnownBug::id));
-    }
-
-    private static boolean precedes(Finding finding, long time) {
-        return finding.occurrences().size() == finding.count()
-                && finding.occurrences().stream().allMatch(each -> each.time() < time);
     }
 
     private Optional<KnownBug> explaining(Finding finding) {
@@ -154,18 +152,13 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
                                 .test(violation)));
     }
 
-    /** A node without its data can show the symptoms of any bug. A broken rule stands for all its occurrences. */
-    private static boolean mayFollowDataLoss(Violation violation) {
-        OptionalLong latest = violation
+    /** A broken rule stands for all its occurrences. */
+    private boolean mayFollowDataLoss(Violation violation) {
+        return violation
                 .evidence()
                 .details(ProtocolReport.Details.class)
-                .map(rule -> rule.occurrences().size() == rule.count()
-                        ? rule.occurrences().stream()
-                                .mapToLong(each -> each.time())
-                                .max()
-                        : OptionalLong.empty())
-                .orElseGet(violation::time);
-        return DataLoss.before(violation.run(), latest).isPresent();
+                .map(rule -> loss.mayPrecede(rule.count(), rule.occurrences()))
+                .orElseGet(() -> loss.mayPrecede(violation.time()));
     }
 
     private static boolean matchesCall(BugMatch match, Violation violation) {

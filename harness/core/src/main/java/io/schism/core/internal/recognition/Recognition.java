@@ -16,7 +16,7 @@ import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.cause.Causes;
 import io.schism.results.spi.result.Attribution;
-import io.schism.results.spi.run.DataLoss;
+import io.schism.results.spi.run.FirstLoss;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.BugLabel;
@@ -78,11 +78,12 @@ public final class Recognition {
         if (result.verdict() != Verdict.INVALID) {
             return new Recognized(result, Attribution.of(List.of()));
         }
-        Recognition recognition = new Recognition(run, cached(run, result, archive), bugs, checkers, budget);
+        FirstLoss loss = FirstLoss.of(run);
+        Recognition recognition =
+                new Recognition(run, cached(run, result, archive), bugs.until(loss), checkers, budget);
         List<Failure> failures = Failure.merge(recognition.attributeAll(result).stream()
                 .map(failure -> bugs.behind(failure)
-                                .filter(bug -> failure.count() > bug.maxViolations()
-                                        || DataLoss.before(run, failure.time()).isPresent())
+                                .filter(bug -> failure.count() > bug.maxViolations() || loss.mayPrecede(failure.time()))
                                 .isPresent()
                         ? failure.causedBy("")
                         : failure)

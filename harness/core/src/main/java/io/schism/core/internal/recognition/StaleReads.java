@@ -4,8 +4,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationKind;
-import io.schism.results.spi.run.Cause;
-import io.schism.results.spi.run.DataLoss;
+import io.schism.results.spi.run.FirstLoss;
 import io.schism.results.spi.run.RecordedCall;
 import io.schism.results.spi.run.RunRecord;
 import java.util.ArrayList;
@@ -33,7 +32,7 @@ final class StaleReads {
     /** No bug explains a read that ends after a node of the run has lost its data. */
     StaleReads(RunRecord run, History history, ToLongFunction<RecordedCall> oldestState) {
         this.history = history;
-        long loss = DataLoss.before(run, OptionalLong.empty()).map(Cause::from).orElse(Long.MAX_VALUE);
+        FirstLoss loss = FirstLoss.of(run);
         List<RecordedCall> reads = RecordedCall.of(history).stream()
                 .filter(StaleReads::onlyRead)
                 .sorted(Comparator.comparingLong(call -> response(call).index()))
@@ -45,7 +44,7 @@ final class StaleReads {
             }
         }
         anyBounded = affected.values().stream().filter(since -> since <= 0).count() < reads.size();
-        affected.keySet().removeIf(read -> read.end() >= loss);
+        affected.keySet().removeIf(read -> loss.mayPrecede(OptionalLong.of(read.end())));
     }
 
     /** Returns whether a node served the call by reading alone. */

@@ -5,8 +5,8 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.event.EventChecker;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.api.spi.event.RunExtension;
-import io.schism.api.spi.storage.DeclaredStorage;
 import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.RaftEventSource;
 import io.schism.api.spi.tap.Tappable;
@@ -29,6 +29,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.run.FirstLoss;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
@@ -37,9 +38,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -80,7 +82,7 @@ public final class ProtocolExtension implements RunExtension {
     private volatile int groupCount;
 
     /** When a node first lost its data directory. No known bug excuses what follows. */
-    private final AtomicLong firstLoss = new AtomicLong(Long.MAX_VALUE);
+    private final AtomicReference<FirstLoss> firstLoss = new AtomicReference<>(FirstLoss.NONE);
 
     private volatile boolean detached;
 
@@ -208,7 +210,8 @@ public final class ProtocolExtension implements RunExtension {
         }
         run.events()
                 .subscribeDirect(
-                        DeclaredStorage.Lost.class, lost -> firstLoss.accumulateAndGet(lost.time(), Math::min));
+                        OperationRecorded.class,
+                        event -> firstLoss.updateAndGet(first -> first.with(event.operation())));
         boolean expected = system instanceof RaftProtocol || mode.requiresCheck() || hasPeers(configuration, system);
         if (expected) {
             addResult(run);
@@ -345,7 +348,9 @@ public final class ProtocolExtension implements RunExtension {
     }
 
     private ProtocolReport excuse(ProtocolReport found) {
-        return found.findings().isEmpty() ? found : excusable().excuseBefore(firstLoss.get(), found);
+        return found.findings().isEmpty()
+                ? found
+                : excusable().until(Objects.requireNonNull(firstLoss.get())).excuse(found);
     }
 
     private synchronized ApplicableBugs excusable() {

@@ -27,6 +27,7 @@ import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.DataLoss;
+import io.schism.results.spi.run.FirstLoss;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -131,11 +132,11 @@ public record CheckedRun(
 
     /** Gives a cause to the failures that follow the loss of a data directory, and so ids that no other failure has. */
     private List<Failure> withDataLoss(List<Failure> failures) {
+        FirstLoss loss = FirstLoss.of(record);
         return failures.stream()
-                .map(failure -> DataLoss.before(record, failure.time())
-                        .filter(_ -> failure.bug().isEmpty())
-                        .map(loss -> failure.withCause(loss.rule()))
-                        .orElse(failure))
+                .map(failure -> failure.bug().isEmpty() && loss.mayPrecede(failure.time())
+                        ? failure.withCause(Cause.Rule.DATA_NOT_KEPT)
+                        : failure)
                 .toList();
     }
 

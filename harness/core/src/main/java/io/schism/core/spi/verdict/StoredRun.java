@@ -31,6 +31,7 @@ import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.Activity;
 import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.FirstLoss;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
@@ -42,6 +43,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
@@ -96,13 +98,24 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
     }
 
     private Optional<ProtocolReport> checkTrace() {
-        boolean lostData =
-                directory.readFailures().stream().anyMatch(failure -> failure.cause() == Cause.Rule.DATA_NOT_KEPT);
         ApplicableBugs excusable = suspect()
-                .filter(_ -> !lostData)
                 .map(provider -> ApplicableBugs.excusable(provider, info.versions()))
                 .orElse(ApplicableBugs.NONE);
-        return RaftTraceReader.checkRun(directory.path(), info.timeFormat()).map(excusable::excuse);
+        return RaftTraceReader.checkRun(directory.path(), info.timeFormat())
+                .map(report -> report.findings().isEmpty()
+                        ? report
+                        : excusable.until(firstLoss()).excuse(report));
+    }
+
+    /** If the run has blamed a loss, and parts of its history are gone, then the first loss may have been at any time. */
+    private FirstLoss firstLoss() {
+        if (directory.history().describeMissing().isPresent()
+                && directory.readFailures().stream().anyMatch(failure -> failure.cause() == Cause.Rule.DATA_NOT_KEPT)) {
+            return new FirstLoss(OptionalLong.of(0));
+        }
+        FirstLoss[] first = {FirstLoss.NONE};
+        directory.history().read(0, Long.MAX_VALUE, operation -> first[0] = first[0].with(operation));
+        return first[0];
     }
 
     /** Returns what the run observed, with a result of its {@link #checker} in place of the stored one. */
