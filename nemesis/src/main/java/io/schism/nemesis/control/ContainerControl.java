@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Replaces the containers of nodes, as an orchestrator does. Faults call {@link #stop} and {@link #replace} through
- * {@code SharedProcesses.replace}, which also starts the new container. Thread-safe.
+ * {@code SharedProcesses.replaceContainer}, which also starts the new container. Thread-safe.
  */
 public interface ContainerControl {
     /**
@@ -37,9 +37,6 @@ public interface ContainerControl {
     /** Pulls an image that the engine lacks. Returns why nodes cannot run it, with a hint, or empty if they can. */
     Optional<String> imageUnsupportedReason(String image);
 
-    /** Returns the digest of an image's content, or empty if the engine lacks the image. */
-    Optional<String> imageId(String image);
-
     /** Selects the image with which nodes that are added during the run start next, if any can be added. */
     void useForAddedNodes(String image);
 
@@ -61,7 +58,7 @@ public interface ContainerControl {
     /**
      * Removes the container of a dead node, with its writable layer and its anonymous volumes, and creates another,
      * which {@link ProcessControl#start} starts. Unless the address is fixed, the node gets a new one, its names follow,
-     * and the old one no longer answers.
+     * and the old one no longer responds.
      *
      * @param image the image of this container and of later ones; if empty, the node keeps the one that it has
      * @throws io.schism.nemesis.FaultException if that fails; the next start creates any container that is missing

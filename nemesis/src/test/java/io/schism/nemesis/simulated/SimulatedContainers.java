@@ -73,11 +73,6 @@ public final class SimulatedContainers implements ContainerControl {
     }
 
     @Override
-    public Optional<String> imageId(String image) {
-        return Optional.of("sha256:" + image);
-    }
-
-    @Override
     public synchronized void useForAddedNodes(String image) {
         addedImage = Optional.of(image);
     }

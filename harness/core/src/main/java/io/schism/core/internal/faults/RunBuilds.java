@@ -1,5 +1,6 @@
 package io.schism.core.internal.faults;
 
+import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.system.Upgrades;
@@ -15,6 +16,7 @@ import java.util.Optional;
 final class RunBuilds implements UpgradeControl {
     private final Environment environment;
     private final Database system;
+    private final Optional<ContainerImages> images;
     private final Optional<String> initialImage;
     private final Optional<String> target;
     private final Steps steps;
@@ -22,6 +24,7 @@ final class RunBuilds implements UpgradeControl {
     RunBuilds(RunConfiguration configuration, Environment environment, Database system) {
         this.environment = environment;
         this.system = system;
+        this.images = configuration.images();
         this.initialImage = configuration
                 .image()
                 .or(() -> Packaged.of(system).flatMap(Packaged::image))
@@ -64,14 +67,14 @@ final class RunBuilds implements UpgradeControl {
                         .get()
                         .unsupportedReason()
                         .or(() -> containers.get().imageUnsupportedReason(target.get()))
-                        .or(() -> sameContent(containers.get(), target.get()));
+                        .or(() -> images.flatMap(engine -> sameContent(engine, target.get())));
     }
 
     /** A tag that is stale on this machine may name the image under test. */
-    private Optional<String> sameContent(ContainerControl containers, String image) {
-        Optional<String> id = containers.imageId(image);
+    private Optional<String> sameContent(ContainerImages engine, String image) {
+        Optional<String> id = engine.idOf(image);
         return initialImage
-                .filter(initial -> id.isPresent() && id.equals(containers.imageId(initial)))
+                .filter(initial -> id.isPresent() && id.equals(engine.idOf(initial)))
                 .map(initial -> "--set " + Upgrades.TO + " names " + image + ", which is the same image as " + initial
                         + "; pull or build it again, or choose another image");
     }

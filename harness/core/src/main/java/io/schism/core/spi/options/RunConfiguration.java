@@ -446,17 +446,20 @@ public final class RunConfiguration {
         }
     }
 
+    /** Returns the images of the engine, or empty if the nodes do not run in containers. */
+    public Optional<ContainerImages> images() {
+        return environmentProvider() instanceof ContainerImages engine ? Optional.of(engine) : Optional.empty();
+    }
+
     /** Returns the options for creating the system under test. */
     public SystemOptions systemOptions(boolean changesVersions, Consumer<String> progress) {
-        Optional<ContainerImages> images =
-                environmentProvider() instanceof ContainerImages engine ? Optional.of(engine) : Optional.empty();
         boolean seesTarget = system().parameters().stream()
                 .anyMatch(setting -> setting.name().equals(Upgrades.TO));
         return new SystemOptions(
                 seesTarget ? settings() : Upgrades.withoutTarget(settings()),
                 program(),
                 workload(),
-                images,
+                images(),
                 image(),
                 changesVersions,
                 progress,

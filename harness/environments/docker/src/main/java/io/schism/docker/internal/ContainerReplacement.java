@@ -98,11 +98,6 @@ final class ContainerReplacement implements ContainerControl, AutoCloseable {
     }
 
     @Override
-    public Optional<String> imageId(String image) {
-        return Optional.of(image).filter(engine::contains).map(engine::imageId);
-    }
-
-    @Override
     public void useForAddedNodes(String image) {
         owner.get().useForAddedNodes(image);
     }
