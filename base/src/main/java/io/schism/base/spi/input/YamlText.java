@@ -9,6 +9,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +41,11 @@ public final class YamlText {
     private long repeated;
 
     private YamlText() {}
+
+    /** Returns the value of a key in a loaded mapping as text; empty if there is no such mapping or value. */
+    public static String text(@Nullable Object node, String key) {
+        return node instanceof Map<?, ?> map ? Objects.toString(map.get(key), "") : "";
+    }
 
     /** Returns whether a stripped line can be the first of a mapping or a list. */
     public static boolean canStartWith(String line) {

@@ -1,5 +1,7 @@
 package io.schism.core.spi.configuration;
 
+import static io.schism.base.spi.input.YamlText.text;
+
 import io.schism.api.spi.storage.ComposeVolumes;
 import io.schism.api.spi.storage.Medium;
 import io.schism.api.spi.storage.Mounts;
@@ -342,10 +344,6 @@ final class DocumentParser {
 
     private static String lastKey(String path) {
         return path.substring(path.lastIndexOf('.') + 1);
-    }
-
-    private static String text(@Nullable Object node, String key) {
-        return node instanceof Map<?, ?> map ? Objects.toString(map.get(key), "") : "";
     }
 
     private static int count(@Nullable Object node, int fallback) {

@@ -1,12 +1,13 @@
 package io.schism.core.spi.configuration;
 
+import static io.schism.base.spi.input.YamlText.text;
+
 import io.schism.api.spi.storage.Medium;
 import io.schism.api.spi.storage.Mounts;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -114,9 +115,5 @@ record PodVolumes(Map<?, ?> object, Map<?, ?> pod) {
             node = node instanceof Map<?, ?> map ? map.get(key) : null;
         }
         return node instanceof Map<?, ?> map ? map : Map.of();
-    }
-
-    private static String text(Map<?, ?> map, String key) {
-        return Objects.toString(map.get(key), "");
     }
 }
