@@ -38,7 +38,8 @@ public interface ContainerImages {
      * output may be that of an earlier call with the same image and command.
      *
      * @return the command's output
-     * @throws EnvironmentException if the image is unavailable, or the command fails or times out
+     * @throws CommandFailedException if the command exits with a code other than 0
+     * @throws EnvironmentException if the image is unavailable, or the command cannot be started or times out
      */
     String run(String image, List<String> command);
 }

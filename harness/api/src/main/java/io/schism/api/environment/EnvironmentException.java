@@ -6,7 +6,7 @@ import io.schism.base.spi.secret.Secrets;
  * Thrown when an environment cannot be set up or stops working. The message is one line with the cause and a hint.
  * Results in exit code 70.
  */
-public final class EnvironmentException extends RuntimeException {
+public sealed class EnvironmentException extends RuntimeException permits CommandFailedException {
     public EnvironmentException(String message) {
         super(Secrets.maskMessage(String.valueOf(message)));
     }

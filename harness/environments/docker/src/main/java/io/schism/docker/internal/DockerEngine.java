@@ -6,6 +6,7 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Version;
+import io.schism.api.environment.CommandFailedException;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.linkage.CauseChain;
 import io.schism.base.spi.text.Texts;
@@ -246,22 +247,25 @@ public final class DockerEngine {
      * Runs a command to completion in a temporary container that has no network and no capabilities.
      *
      * @return the command's output
-     * @throws EnvironmentException if the command cannot be started, fails, or times out
+     * @throws CommandFailedException if the command exits with a code other than 0
+     * @throws EnvironmentException if the command cannot be started, or times out
      */
     public String runCommand(String image, List<String> command) {
         String run = "query-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
+        String unusable = "image " + image + " cannot be used: ";
         try {
             return new OneShotContainers(client, run)
-                    .run(
+                    .attempt(
                             "image",
                             image,
                             command,
                             () -> HostConfig.newHostConfig()
                                     .withCapDrop(Capability.ALL)
                                     .withReadonlyRootfs(true),
-                            List.of());
+                            List.of())
+                    .orElseThrow(reason -> new CommandFailedException(unusable + reason));
         } catch (FaultException e) {
-            throw new EnvironmentException("image " + image + " cannot be used: " + e.getMessage(), e);
+            throw new EnvironmentException(unusable + e.getMessage(), e);
         }
     }
 

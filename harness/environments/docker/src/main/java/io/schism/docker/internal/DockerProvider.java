@@ -3,7 +3,6 @@ package io.schism.docker.internal;
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Environment;
-import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.environment.EnvironmentProvider;
@@ -22,8 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -32,9 +29,6 @@ import java.util.stream.Stream;
  * without Testcontainers, and each method must check for that library before it uses another class of this module.
  */
 public final class DockerProvider implements EnvironmentProvider, ContainerImages, ImageStore.Provider {
-    /** The images in which a command has failed. */
-    private static final Set<String> FAILED = ConcurrentHashMap.newKeySet();
-
     static final String NAME = "docker";
 
     @Override
@@ -156,19 +150,10 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
         TestcontainersLibrary.require();
         DockerEngine engine = DockerEngine.connect();
         engine.requireImage(image);
-        // After a failure, callers run a command that is known to work, to find out whether the engine is at fault.
-        if (FAILED.contains(image)) {
-            return engine.runCommand(image, command);
-        }
-        try {
-            return AnswerCache.ofUser()
-                    .reuseOr(
-                            AnswerCache.Key.of(List.of(engine.imageId(image), command)),
-                            () -> new AnswerCache.Answer(engine.runCommand(image, command), true));
-        } catch (EnvironmentException e) {
-            FAILED.add(image);
-            throw e;
-        }
+        return AnswerCache.ofUser()
+                .reuseOr(
+                        AnswerCache.Key.of(List.of(engine.imageId(image), command)),
+                        () -> new AnswerCache.Answer(engine.runCommand(image, command), true));
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Runs programs to completion, each in a temporary container without a network. Thread-safe. */
@@ -39,6 +40,23 @@ final class OneShotContainers {
      * @throws FaultException if the program fails or times out
      */
     String run(String label, String image, List<String> command, Supplier<HostConfig> hostConfig, List<Path> files) {
+        return attempt(label, image, command, hostConfig, files).orElseThrow(FaultException::new);
+    }
+
+    /** How a program has ended. */
+    record Exit(String description, int status, String output) {
+        /** Returns the output if the program has succeeded, and otherwise throws the error made of a message. */
+        String orElseThrow(Function<String, RuntimeException> error) {
+            if (status != 0) {
+                throw error.apply(description + " failed with exit code " + status + ": "
+                        + output.substring(output.lastIndexOf('\n') + 1));
+            }
+            return output;
+        }
+    }
+
+    /** Like {@link #run}, but returns whatever the exit code is. */
+    Exit attempt(String label, String image, List<String> command, Supplier<HostConfig> hostConfig, List<Path> files) {
         String container = "";
         String description = "one-shot container for " + label + " (" + String.join(" ", command) + ")";
         HostConfig config = hostConfig.get();
@@ -62,12 +80,7 @@ final class OneShotContainers {
             int status = client.waitContainerCmd(container)
                     .exec(new WaitContainerResultCallback())
                     .awaitStatusCode(SnapshotFile.toolTimeout(files).toSeconds(), TimeUnit.SECONDS);
-            String output = ContainerLogs.all(client, container);
-            if (status != 0) {
-                throw new FaultException(description + " failed with exit code " + status + ": "
-                        + output.substring(output.lastIndexOf('\n') + 1));
-            }
-            return output;
+            return new Exit(description, status, ContainerLogs.all(client, container));
         } catch (DockerException | DockerClientException | EnvironmentException e) {
             throw new FaultException(
                     description + " failed: " + String.valueOf(e.getMessage()).strip(), e);

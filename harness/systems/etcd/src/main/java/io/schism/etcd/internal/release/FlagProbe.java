@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.release;
 
+import io.schism.api.environment.CommandFailedException;
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.process.Subprocess;
@@ -66,9 +67,7 @@ public record FlagProbe(EtcdRelease release, Optional<ContainerImages> images) {
         if (release.image().isPresent()) {
             try {
                 return Optional.of(images.orElseThrow().run(release.image().get(), command));
-            } catch (EnvironmentException failed) {
-                // This throws if the engine has failed, and not the arguments.
-                var _ = images.orElseThrow().run(release.image().get(), List.of(release.program(), "--version"));
+            } catch (CommandFailedException _) {
                 return Optional.empty();
             }
         }
