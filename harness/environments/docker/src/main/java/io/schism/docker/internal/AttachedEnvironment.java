@@ -1,9 +1,7 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.HostConfig;
-import com.github.dockerjava.api.model.RestartPolicy;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
@@ -78,10 +76,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     /** The restarted nodes that do not listen yet, each with a token for that start. */
     private final Map<Node, Object> starting = new ConcurrentHashMap<>();
 
-    private final Map<String, RestartPolicy> suspendedPolicies = new ConcurrentHashMap<>();
-
-    /** The restart policy of each node that has one, also while it has no container. */
-    private final Map<Node, RestartPolicy> policies = new ConcurrentHashMap<>();
+    private final RestartPolicies policies = new RestartPolicies(engine);
 
     /** The number of containers on each network, by network ID. */
     private final Map<String, Integer> networkSizes = new ConcurrentHashMap<>();
@@ -352,7 +347,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
             stopped(node); // it may have crashed
             AttachedEnvironment.this.removeContainer(node);
             watchdog.release(container);
-            suspendedPolicies.remove(container);
+            policies.forget(container);
         }
 
         @Override
@@ -401,12 +396,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         }
         sidecars.put(node, sidecar(node).withContainer(id));
         watchdog.guard(id, nodes().contains(node), config);
-        RestartPolicy policy = config.getRestartPolicy();
-        if (policy != null && !Set.of("", "no").contains(policy.getName())) {
-            policies.put(node, policy);
-            suspendedPolicies.put(id, policy);
-            setRestartPolicy(id, "no", 0);
-        }
+        policies.suspend(node, id, config.getRestartPolicy());
     }
 
     /** Waits until a node accepts connections or has exited for good, which the readiness check then reports. */
@@ -422,7 +412,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     private boolean hasSettled(Node node) {
         // Many set-ups rely on their restart policy until a dependency is up.
         sidecars.forEach((other, sidecar) -> {
-            if (suspendedPolicies.containsKey(sidecar.container())) {
+            if (policies.isSuspended(sidecar.container())) {
                 var state =
                         client.inspectContainerCmd(sidecar.container()).exec().getState();
                 if (!Boolean.TRUE.equals(state.getRunning()) && !Objects.equals(state.getExitCodeLong(), 0L)) {
@@ -435,7 +425,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         Map<String, String> addresses =
                 helpers.addresses(held.contains(node) ? sidecar.sidecarId() : sidecar.container());
         if (addresses.isEmpty() || processes.pid(node).isEmpty()) {
-            return !suspendedPolicies.containsKey(sidecar.container());
+            return !policies.isSuspended(sidecar.container());
         }
         if (proxy.isEmpty()) {
             helpers.join(clients.sidecarId(), addresses.keySet());
@@ -624,14 +614,9 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         return !failed;
     }
 
-    /** A policy with a limit gives up after a few seconds. */
     @Override
     public boolean policyRestarts(ProcessExit exit) {
-        RestartPolicy policy = policies.get(exit.node());
-        return policy != null
-                && (!policy.getName().equals("on-failure")
-                        || (Objects.requireNonNullElse(policy.getMaximumRetryCount(), 0) == 0
-                                && !Objects.equals(exit.status(), 0)));
+        return policies.restarts(exit);
     }
 
     @Override
@@ -642,7 +627,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         try {
             volumes.forEach(this::reportIfUnused);
             super.close();
-            suspendedPolicies.forEach(this::restorePolicy);
+            policies.restore();
         } finally {
             watchdog.close();
             containers.stop();
@@ -658,18 +643,5 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
                     .orElseThrow()
                     .ifEmpty(node, () -> request.progress().andThen(notes).accept(warning));
         }
-    }
-
-    private void restorePolicy(String container, RestartPolicy policy) {
-        try {
-            setRestartPolicy(container, policy.getName(), policy.getMaximumRetryCount());
-        } catch (NotFoundException removed) {
-            return; // it belonged to the run
-        }
-    }
-
-    private void setRestartPolicy(String container, String name, int maximumRetries) {
-        ContainerUpdate.apply(
-                engine, container, Map.of("RestartPolicy", Map.of("Name", name, "MaximumRetryCount", maximumRetries)));
     }
 }
