@@ -22,7 +22,7 @@ public record Control<P>(String description, Class<P> port) {
     public static final Control<NameControl> NAMES =
             new Control<>("containers that find each other by name, as with --compose", NameControl.class);
 
-    /** Tells how long nodes cache the results of lookups. */
+    /** Reports how long nodes cache the results of lookups. */
     public static final Control<NameCache.Source> NAME_CACHES =
             new Control<>("nodes that cache names", NameCache.Source.class);
 

@@ -6,10 +6,10 @@ import java.time.temporal.ChronoUnit;
 /**
  * How long a node's JVM keeps the result of a lookup. Go, glibc and musl keep none.
  *
- * @param answers how long it keeps an address
+ * @param addresses how long it keeps an address
  * @param failures how long it keeps a failure
  */
-public record NameCache(Duration answers, Duration failures) {
+public record NameCache(Duration addresses, Duration failures) {
     /** The cache of a runtime that asks the resolver every time. */
     public static final NameCache NONE = new NameCache(Duration.ZERO, Duration.ZERO);
 
@@ -21,7 +21,7 @@ public record NameCache(Duration answers, Duration failures) {
 
     /** Returns the time to allow for a cached address, which is zero if the node keeps it for too long. */
     public Duration addressAllowance() {
-        return isAllowed(answers) ? answers : Duration.ZERO;
+        return isAllowed(addresses) ? addresses : Duration.ZERO;
     }
 
     /** Returns the time to allow for a cached failure, which is zero if the node keeps it for too long. */

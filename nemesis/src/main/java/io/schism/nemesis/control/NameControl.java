@@ -10,7 +10,7 @@ public interface NameControl {
     Optional<String> unsupportedReason();
 
     /**
-     * Tells every node that the names of these nodes do not exist, whatever restarts or replaces it. A name that they
+     * Hides the names of these nodes from every node, whatever restarts or replaces it. A name that they
      * share with another container stays.
      *
      * @throws io.schism.nemesis.FaultException if that fails; any partial effect has been rolled back

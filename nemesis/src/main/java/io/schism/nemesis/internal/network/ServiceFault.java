@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  *
  * <h2>Failure modes</h2>
  * Nodes that lose a service count as out of service, because they may depend on it. A service that is not running is
- * skipped. No variant declares an effect: it would describe the nodes, which are not killed, suspended or cut off from
+ * skipped. No variant declares an effect: it would describe the nodes, which are not killed, suspended or isolated from
  * each other, and could excuse their violations.
  */
 record ServiceFault(String name, Impact impact, Supplier<ActiveFault> injection) implements Fault {

@@ -134,7 +134,7 @@ final class VersionChange {
         try {
             stopped.close();
         } catch (FaultException e) {
-            // The new build may have exited at once, which the supervisor judges.
+            // The new build may have exited at once, which the supervisor checks.
             obstacle = String.valueOf(e.getMessage());
             return;
         }
@@ -169,7 +169,7 @@ final class VersionChange {
             case HealthWait.Healthy _ -> obstacle = "";
             case HealthWait.Interrupted(String reason) -> giveUp(Outcome.INCOMPLETE, reason);
             case HealthWait.Stalled(List<Node> nodes, Duration waited) -> {
-                // Before the first node, the check of the run's recovery is left to judge the cluster.
+                // Before the first node, the cluster is left to the check of the run's recovery.
                 boolean failed =
                         !members.isEmpty() && controls.sharedBuilds().referee().stalled(nodes, waited);
                 giveUp(

@@ -7,7 +7,7 @@ import io.schism.nemesis.spi.event.UpgradeEvents;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Tells when a fault that {@linkplain PlannedFault#ENDS_RUN ends the run} is over, or cannot start. Thread-safe. */
+/** Detects when a fault that {@linkplain PlannedFault#ENDS_RUN ends the run} is over, or cannot start. Thread-safe. */
 final class Finales {
     private final FaultCatalog catalog;
 

@@ -50,7 +50,7 @@ final class StaleNames {
 
         Duration timeIn(NameCache cache) {
             return switch (this) {
-                case ADDRESS -> cache.answers();
+                case ADDRESS -> cache.addresses();
                 case FAILURE -> cache.failures();
             };
         }

@@ -94,7 +94,7 @@ class StaleNamesTest {
         StaleNames.Aftermath aftermath = names.before(List.of(effect), List.of(node));
         fault.run();
         AtomicBoolean allowed = new AtomicBoolean();
-        long undoneAt = System.nanoTime() - JVM.answers().toNanos();
+        long undoneAt = System.nanoTime() - JVM.addresses().toNanos();
         aftermath.await("fault", undoneAt, () -> allowed.set(true), () -> undisturbed);
         return allowed.get();
     }

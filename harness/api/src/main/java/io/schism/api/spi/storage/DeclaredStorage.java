@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /**
  * Empties a node's data directory at the events that its {@link Medium} does not survive. The directory itself may be
- * more durable, such as one of Schism's disks. No checker is told of a loss, so it excuses nothing. A node whose storage
+ * more durable, such as one of Schism's disks. No checker learns of a loss, so it excuses nothing. A node whose storage
  * is not declared keeps its data. Thread-safe.
  */
 public final class DeclaredStorage {

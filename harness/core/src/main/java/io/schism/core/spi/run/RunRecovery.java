@@ -116,7 +116,7 @@ final class RunRecovery implements RecoveryCheck.Run {
         }
     }
 
-    /** Returns what judges the nodes during an upgrade, which is given up once the run {@code endsEarly}. */
+    /** Returns what checks the nodes during an upgrade, which is given up once the run {@code endsEarly}. */
     SharedBuilds.Referee referee(BooleanSupplier endsEarly) {
         return new UpgradeReferee(
                 supervisor, check, configuration.readyTimeout(), () -> progress.stopped() || endsEarly.getAsBoolean());

@@ -148,7 +148,7 @@ final class ComposeReplacement implements ContainerReplacement.Owner {
 
     /**
      * Another fault may have broken a hook, which never runs again, so a node that runs may be half set up. One that has
-     * exited is judged by its exit.
+     * exited is assessed by its exit.
      */
     private void startedPartly(Node node, String container, String error) {
         String problem = "Compose did not complete the start of the new container of " + node + ": " + error;

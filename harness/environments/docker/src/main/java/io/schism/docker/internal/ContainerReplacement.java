@@ -140,11 +140,11 @@ final class ContainerReplacement implements ContainerControl, AutoCloseable {
     }
 
     private Lookup resolve(Node from, String name) {
-        String answer = sidecars.apply(from).shell().run("getent ahostsv4 -- " + name + " || true");
+        String output = sidecars.apply(from).shell().run("getent ahostsv4 -- " + name + " || true");
         return new Lookup(
                 from,
                 name,
-                answer.lines().map(line -> line.split("\\s", 2)[0]).distinct().toList());
+                output.lines().map(line -> line.split("\\s", 2)[0]).distinct().toList());
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Tells whether a file or a directory is as it was, for a container that mounts it. Stateless. */
+/** Checks whether a file or a directory is as it was, for a container that mounts it. Stateless. */
 final class FileFingerprint {
     private static final int MAX_ENTRIES = 10_000;
     private static final long MAX_READ_BYTES = 50_000_000;

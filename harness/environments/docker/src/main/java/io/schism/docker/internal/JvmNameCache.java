@@ -21,7 +21,7 @@ final class JvmNameCache {
     /** The cache of an unmodified JDK. */
     static final NameCache DEFAULT = new NameCache(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
-    private static final String ANSWERS = "networkaddress.cache.ttl";
+    private static final String ADDRESSES = "networkaddress.cache.ttl";
     private static final String FAILURES = "networkaddress.cache.negative.ttl";
 
     private JvmNameCache() {}
@@ -50,9 +50,9 @@ final class JvmNameCache {
                 .ifPresent(text -> load(security, text));
         boolean managed = !List.of("allow", "disallow").contains(system.getOrDefault("java.security.manager", "allow"));
         return new NameCache(
-                time(security.getProperty(ANSWERS))
+                time(security.getProperty(ADDRESSES))
                         .or(() -> time(system.get("sun.net.inetaddr.ttl")))
-                        .orElse(managed ? NameCache.FOREVER : DEFAULT.answers()),
+                        .orElse(managed ? NameCache.FOREVER : DEFAULT.addresses()),
                 time(security.getProperty(FAILURES))
                         .or(() -> time(system.get("sun.net.inetaddr.negative.ttl")))
                         .orElse(Duration.ZERO));

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tells when the start script of a container has reached its real server. Before that, it may run a temporary one, as
+ * Detects when the start script of a container has reached its real server. Before that, it may run a temporary one, as
  * vendors' images do to create users. That one can listen on the same port and join the cluster, so only the processes
  * tell them apart: a script is done when it has replaced itself, or when it only waits for the same programs.
  * Thread-safe.

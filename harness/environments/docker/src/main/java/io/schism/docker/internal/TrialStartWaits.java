@@ -36,7 +36,7 @@ final class TrialStartWaits implements AutoCloseable {
     private List<String> others = List.of();
     private boolean conclusive = true;
 
-    /** Starts to report. The predicate tells whether a container, given by its ID, has a thread that is not asleep. */
+    /** Starts to report. The predicate returns whether a container, given by its ID, has a thread that is not asleep. */
     TrialStartWaits(Consumer<String> console, Predicate<String> isWorking) {
         this.console = console;
         this.isWorking = isWorking;

@@ -64,8 +64,8 @@ class JvmNameCacheTest {
 
     @Test
     void cachesForeverWithNegativeTimeOrSecurityManager() {
-        assertThat(of("-Dsun.net.inetaddr.ttl=-1").answers()).isEqualTo(NameCache.FOREVER);
-        assertThat(of("-Djava.security.manager").answers()).isEqualTo(NameCache.FOREVER);
+        assertThat(of("-Dsun.net.inetaddr.ttl=-1").addresses()).isEqualTo(NameCache.FOREVER);
+        assertThat(of("-Djava.security.manager").addresses()).isEqualTo(NameCache.FOREVER);
         assertThat(of("-Djava.security.manager=allow", "-Dsun.net.inetaddr.ttl=soon"))
                 .isEqualTo(seconds(30, 10));
     }
@@ -75,7 +75,7 @@ class JvmNameCacheTest {
                 List.of(options), environment, Optional.of(library), file -> Optional.ofNullable(files.get(file)));
     }
 
-    private static NameCache seconds(int answers, int failures) {
-        return new NameCache(Duration.ofSeconds(answers), Duration.ofSeconds(failures));
+    private static NameCache seconds(int addresses, int failures) {
+        return new NameCache(Duration.ofSeconds(addresses), Duration.ofSeconds(failures));
     }
 }

@@ -93,11 +93,11 @@ class StartScriptTest {
 
     @Test
     void probesThePortAgainOnceTheScriptIsDone() {
-        var answers = Stream.of(true, false, true, true).iterator();
+        var accepts = Stream.of(true, false, true, true).iterator();
         StartScript run = new StartScript(OptionalInt.of(1), () -> now);
 
-        assertThat(run.serves(() -> tree("1 0 etcd"), answers::next)).isFalse();
-        assertThat(run.serves(() -> tree("1 0 etcd"), answers::next)).isTrue();
+        assertThat(run.serves(() -> tree("1 0 etcd"), accepts::next)).isFalse();
+        assertThat(run.serves(() -> tree("1 0 etcd"), accepts::next)).isTrue();
     }
 
     @ParameterizedTest

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param rollbacks the same for the way back
  * @param outageMs the longest outage during a change, in a run that passed or failed
  * @param failures the new failures
- * @param doubt why the last run has proven nothing; empty if it has passed or failed, or there is none
+ * @param doubt why the last run has verified nothing; empty if it has passed or failed, or there is none
  */
 public record RehearsalTally(
         Rehearsal kind,

@@ -79,7 +79,7 @@ final class RunChooser {
     private final Map<String, Long> campaignRuns = new HashMap<>();
     private final Map<String, Long> rehearsals = new HashMap<>();
 
-    // Each run asks for these hundreds of times, and each answer of the plug-ins scans the class path.
+    // Each run asks for these hundreds of times, and each call to the plug-ins scans the class path.
     private final Map<String, Placement> placements = new HashMap<>();
     private final Map<String, Set<Control<?>>> needs = new HashMap<>();
 
