@@ -4,7 +4,6 @@ import io.schism.api.environment.Environment;
 import io.schism.api.spi.admin.Readiness;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.spi.process.ExitWatch;
-import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns;
 import io.schism.base.spi.linkage.Linkage;
 import io.schism.base.spi.secret.Secrets;
@@ -36,14 +35,11 @@ import java.util.function.BooleanSupplier;
  * is unknown. Thread-safe, except for {@link #awaitReady}.
  */
 public final class RecoveryCheck {
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     private static final int LOG_LINES = 30;
 
-    /** How long before a stall a node may have been started and still be starting on an overloaded machine. */
-    private static final Duration SLOW_START = Duration.ofSeconds(30);
-
-    private static final String NODE_NOT_READY = "node not ready";
+    static final String NODE_NOT_READY = "node not ready";
     private static final String CLUSTER_NOT_READY = "cluster not ready";
 
     /** Stands in for a fault's id while a node is added again. Planned faults have positive ids. */
@@ -54,6 +50,7 @@ public final class RecoveryCheck {
     private final Controls controls;
     private final Duration stallLimit;
     private final Run run;
+    private final StallDoubts doubts;
     private volatile boolean reported;
 
     /** What the check needs from its run. */
@@ -78,6 +75,7 @@ public final class RecoveryCheck {
         this.controls = supervisor.controls;
         this.stallLimit = stallLimit;
         this.run = run;
+        this.doubts = new StallDoubts(supervisor, stallLimit, run);
     }
 
     /**
@@ -130,7 +128,7 @@ public final class RecoveryCheck {
         String message = Node.names(others) + " form a quorum, but none became ready within "
                 + Formats.duration(waited.toNanos()) + " after the other faults had ended, so \""
                 + unhealed.get(0).name() + "\" could not be healed";
-        Optional<String> doubt = doubt(others, waited).or(() -> supervisor.load.starvation(start, now));
+        Optional<String> doubt = doubts.apartFromLoad(others, waited).or(() -> supervisor.load.starvation(start, now));
         var _ = record(others, CLUSTER_NOT_READY, message, doubt);
     }
 
@@ -384,7 +382,7 @@ public final class RecoveryCheck {
 
     private String stalled(List<Node> nodes, List<Node> needed, String signature, String symptom, Duration duration) {
         String message = symptom + " within " + Formats.duration(duration.toNanos()) + " after healing";
-        return record(nodes, signature, message, doubtOfStall(nodes, needed, signature, duration));
+        return record(nodes, signature, message, doubts.of(nodes, needed, signature, duration));
     }
 
     /**
@@ -410,18 +408,10 @@ public final class RecoveryCheck {
                 .map(line -> "; the last line of " + first + "'s log is: " + line)
                 .orElse("");
         String signature = 2 * nodes.size() < environment.nodes().size() ? NODE_NOT_READY : CLUSTER_NOT_READY;
-        Optional<String> doubt = doubtOfStall(nodes, environment.nodes(), signature, waited);
+        Optional<String> doubt = doubts.of(nodes, environment.nodes(), signature, waited);
         String message = Node.names(nodes) + " did not serve" + when + supervisor.describeBuild(first) + lastLine;
         var _ = record(nodes, signature, message, doubt);
         return doubt.isEmpty();
-    }
-
-    private Optional<String> doubtOfStall(List<Node> nodes, List<Node> needed, String signature, Duration duration) {
-        long now = supervisor.now();
-        return run.obstacle()
-                .or(() -> doubt(nodes, duration))
-                .or(() -> supervisor.allAlive(needed) ? Optional.empty() : Optional.of("a node was down"))
-                .or(() -> starvation(nodes, signature, duration, now));
     }
 
     private String record(List<Node> nodes, String signature, String message, Optional<String> doubt) {
@@ -458,54 +448,6 @@ public final class RecoveryCheck {
     public void undecided(String signature, String symptom, String doubt) {
         supervisor.incidents.add(
                 new Incident.Inconclusive(supervisor.now(), signature, symptom + " after healing, but " + doubt));
-    }
-
-    private Optional<String> doubt(List<Node> nodes, Duration duration) {
-        Optional<String> obstacle = supervisor
-                .environmentProblem()
-                .or(() -> nodes.stream()
-                        .flatMap(node -> Lifecycle.of(supervisor.system).clientFailure(node, duration).stream())
-                        .findFirst());
-        if (obstacle.isPresent()) {
-            return obstacle;
-        }
-        if (duration.compareTo(stallLimit) < 0) {
-            return Optional.of(
-                    "only a stall of " + stallLimit.toSeconds() + " s counts as a failure; see --ready-timeout");
-        }
-
-        return nodes.stream()
-                .flatMap(node -> supervisor
-                        .exemptions
-                        .forHalt(node)
-                        .map(exemption -> node + " may have stopped because "
-                                + exemption.rule().description())
-                        .stream())
-                .findFirst();
-    }
-
-    /**
-     * Returns a clause with the measurement if a lack of resources can explain a stall that lasted until {@code end}.
-     */
-    private Optional<String> starvation(List<Node> nodes, String signature, Duration duration, long end) {
-        long start = Math.max(0, end - duration.toNanos());
-        return supervisor
-                .load
-                .suspension(start, end)
-                .or(() -> supervisor
-                        .load
-                        .overload(start, end)
-                        .filter(overload -> loadExplains(nodes, signature, duration, end)));
-    }
-
-    private boolean loadExplains(List<Node> nodes, String signature, Duration duration, long end) {
-        long recently = System.nanoTime() - duration.plus(SLOW_START).toNanos();
-        PeerComparison peers = new PeerComparison(environment.nodes(), run.observations(), duration, end);
-        Set<Node> ready = supervisor.ready(environment.nodes(), PROBE_TIMEOUT);
-        // This probe waits for longer than those that found the stall.
-        boolean onlySlow = signature.equals(NODE_NOT_READY) && ready.containsAll(nodes);
-        return onlySlow
-                || peers.loadExplains(nodes, ready, node -> controls.processes().restartedAfter(node, recently));
     }
 
     private Incident.NodeFacts facts(Node node) {
