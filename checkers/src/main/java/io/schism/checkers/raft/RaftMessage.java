@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param commit the sender's commit index, or a lower bound of it
  * @param rejected whether a response refuses the request; in a heartbeat, whether the leader resigns
  * @param entries the entries of an append
- * @param request pairs a ReadIndex request with its response; unique for the requesting member
+ * @param request pairs a ReadIndex request with its response; unique for the requesting member. In a heartbeat,
+ *     the request that it asks to confirm.
  */
 public record RaftMessage(
         MessageType type,

@@ -152,7 +152,11 @@ final class RaftEpoch {
                 elections.campaign(term, sent);
                 membership.ask(sent);
             }
-            case APPEND, HEARTBEAT -> lead(sender, term, sent);
+            case APPEND -> lead(sender, term, sent);
+            case HEARTBEAT -> {
+                lead(sender, term, sent);
+                reads.heartbeat(sent);
+            }
             case SNAPSHOT -> {
                 lead(sender, term, sent);
                 replication.snapshot(sent);

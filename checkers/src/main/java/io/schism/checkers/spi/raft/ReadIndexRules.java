@@ -24,6 +24,8 @@ final class ReadIndexRules {
     /** The last request that each member got again after it had been answered. */
     private final Map<String, Traced> retries = new HashMap<>();
 
+    private final RepeatedConfirmations confirmations = new RepeatedConfirmations();
+
     /** A request, the message with the highest commit index at that time, and the response once it has been sent. */
     private record Request(
             Traced sent,
@@ -48,6 +50,10 @@ final class ReadIndexRules {
         if (recent.size() > MAX_REQUESTS_PER_MEMBER) {
             recent.remove(recent.keySet().iterator().next());
         }
+    }
+
+    void heartbeat(Traced sent) {
+        confirmations.add(sent);
     }
 
     void deliver(Traced delivered) {
@@ -133,10 +139,12 @@ final class ReadIndexRules {
                                 && reply.index() == response.index());
     }
 
-    /** Returns whether the leader received a retry of a completed request while this one was pending. */
+    /** Returns whether the leader took up an earlier request again while this one was pending. */
     private boolean followsRetry(RaftMessage response, Request request) {
         Traced retry = retries.get(response.from());
-        return retry != null && retry.position() > request.sent().position();
+        long position = request.sent().position();
+        return (retry != null && retry.position() > position)
+                || confirmations.span(response.from(), response.to(), position);
     }
 
     /** Returns whether a quorum had reported a commit index of at least {@code index} to the leader. */

@@ -12,6 +12,8 @@ import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -256,6 +258,29 @@ final class FactsTest {
                 .pass(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "a", 1)
                         .withCommit(reported))
                 .read("a", "b", 1, 2, false);
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7, 2 7, read-index-confirmed firstEntry retried",
+        "7, 7 2, read-index-confirmed firstEntry",
+        "7, 2 8 2, read-index-confirmed firstEntry",
+        "7 8 7, 2, read-index-confirmed firstEntry"
+    })
+    void heartbeatsShowTheRetryOfAnEarlierRequestBehindThisOne(String before, String after, String expected) {
+        RaftScript script = new RaftScript().firstTerm();
+        Consumer<String> confirm = requests -> Stream.of(requests.split(" "))
+                .forEach(request -> script.send(
+                        RaftMessage.of(MessageType.HEARTBEAT, "a", "c", 1).withRequest(Long.parseLong(request))));
+
+        confirm.accept(before);
+        script.pass(RaftMessage.of(MessageType.READ_INDEX, "c", "a", 0).withRequest(2));
+        confirm.accept(after);
+        script.send(RaftMessage.of(MessageType.READ_INDEX_RESPONSE, "a", "c", 1)
+                .at(0, 1)
+                .withRequest(2));
 
         assertThat(script.facts()).containsExactly(expected);
     }

@@ -49,6 +49,7 @@ public final class RaftPb {
     static final int COMMIT = 8;
     private static final int SNAPSHOT = 9;
     private static final int REJECT = 10;
+    private static final int CONTEXT = 12;
 
     private static final int ENTRY_DATA = 4;
     private static final int ENTRY_CONF_CHANGE = 1;
@@ -138,10 +139,9 @@ public final class RaftPb {
                         long term = metadata.number(3);
                         yield message.at(term, index).withCommit(index);
                     }
-                    case READ_INDEX, READ_INDEX_RESPONSE -> {
-                        ByteBuffer id = fields.message(ENTRIES).bytes(ENTRY_DATA);
-                        yield message.withRequest(id.remaining() == Long.BYTES ? id.getLong() : digest(id));
-                    }
+                    case READ_INDEX, READ_INDEX_RESPONSE ->
+                        message.withRequest(request(fields.message(ENTRIES).bytes(ENTRY_DATA)));
+                    case HEARTBEAT -> message.withRequest(request(fields.bytes(CONTEXT)));
                     default -> message;
                 });
     }
@@ -174,6 +174,11 @@ public final class RaftPb {
         long commit = state.number(3);
         // A restored log has a vote for a member that may not have shown its node yet, so this must not fix its name.
         return new HardState(term, vote == 0 ? "" : names.getOrDefault(vote, Long.toHexString(vote)), commit);
+    }
+
+    /** Returns the number of a ReadIndex request, or 0 if there are no bytes. */
+    private static long request(ByteBuffer id) {
+        return id.remaining() == Long.BYTES ? id.getLong() : digest(id);
     }
 
     private static long digest(ByteBuffer payload) {
