@@ -54,11 +54,12 @@ final class Attempts {
     static final class Kind {
         final boolean basic;
         final UntilSuccess attempts = new UntilSuccess();
-        final Stall.Finder stalls = new Stall.Finder();
+        final Stall.Finder stalls;
         final List<Stall> silences = new ArrayList<>();
         long count;
 
-        private Kind(boolean basic) {
+        private Kind(boolean basic, Stall.Finder stalls) {
+            this.stalls = stalls;
             this.basic = basic;
         }
     }
@@ -69,7 +70,7 @@ final class Attempts {
     final UntilSuccess writes = new UntilSuccess();
 
     /** The periods in which no node served any request. */
-    final Stall.Finder totalStalls = new Stall.Finder();
+    final Stall.Finder totalStalls = new Stall.Finder(this::workloadEnd);
 
     /** Such periods that exceed {@link Liveness#MAX_STALL}, up to the response that ended each. */
     final List<Stall> silences = new ArrayList<>();
@@ -86,6 +87,7 @@ final class Attempts {
 
     private long count;
     private long failures;
+    private long lastWrite = -1;
     private boolean timed = true;
     private boolean blind = true;
 
@@ -110,9 +112,12 @@ final class Attempts {
         timed &= attempt.start() >= 0 && attempt.end() >= 0;
         blind = blind && isBlindWrite(attempt);
         timeline.add(attempt);
+        if (attempt.writes()) {
+            lastWrite = Math.max(lastWrite, attempt.start());
+        }
         Kind kind = kinds.get(attempt.kind());
         if (kind == null) {
-            kind = new Kind(attempt.basic());
+            kind = new Kind(attempt.basic(), new Stall.Finder(this::workloadEnd));
             kinds.put(attempt.kind(), kind);
         }
         kind.count++;
@@ -149,6 +154,11 @@ final class Attempts {
             }
             sinceLastSuccess.clear();
         }
+    }
+
+    /** Returns when the last write was requested. Without one, nothing tells the final reads from the workload. */
+    private long workloadEnd() {
+        return lastWrite < 0 ? Long.MAX_VALUE : lastWrite;
     }
 
     /** Returns false if a stall ends with an attempt that may wait by design, such as a lock or a long poll. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
 
     /** Finds the stalls among attempts that arrive in order of completion. Not thread-safe. */
     static final class Finder {
+        private final LongSupplier workloadEnd;
         private final List<Stall> ended = new ArrayList<>();
         private final List<FailedAttempt> current = new ArrayList<>();
         private @Nullable Attempt first;
@@ -51,8 +53,16 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
         /** The node that made the last progress, if the history names it. */
         private @Nullable String server;
 
+        /** When the last progress was requested, if it was a read; otherwise {@link Long#MIN_VALUE}. */
+        private long servedRead = Long.MIN_VALUE;
+
         /** Whether the current failures are only reads that were sent to other nodes. */
         private boolean onlyOtherReaders;
+
+        /** Creates a finder that asks {@code workloadEnd} for the time after which all requests were final reads. */
+        Finder(LongSupplier workloadEnd) {
+            this.workloadEnd = workloadEnd;
+        }
 
         void progressed(Attempt attempt) {
             if (last != null) {
@@ -64,6 +74,7 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
             }
             lastProgress = attempt.end();
             server = attempt.node();
+            servedRead = attempt.reads() ? attempt.start() : Long.MIN_VALUE;
             onlyOtherReaders = server != null;
         }
 
@@ -107,10 +118,12 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
 
         /**
          * Returns the stall that lasts until now, if any. Final reads go on at the nodes that refuse them after the leader
-         * has served its own. That is no stall, because nobody has asked the leader since.
+         * has served its own. That is no stall, because nobody has asked the leader since. The same pattern is a stall
+         * if the last read that was served belongs to the workload.
          */
         Optional<Stall> permanent() {
-            return last == null || onlyOtherReaders ? Optional.empty() : Optional.of(stall(true));
+            boolean finalReads = onlyOtherReaders && servedRead > workloadEnd.getAsLong();
+            return last == null || finalReads ? Optional.empty() : Optional.of(stall(true));
         }
 
         /** Returns the stalls that may count, in order. */

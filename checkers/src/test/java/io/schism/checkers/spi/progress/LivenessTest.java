@@ -117,6 +117,18 @@ class LivenessTest {
         assertThat(file().verdict()).isEqualTo(verdict);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, UNKNOWN", "19, VALID", "40, UNKNOWN"})
+    void readsThatOtherNodesRefuseDuringTheWorkloadAreAStall(int writesUntil, Verdict verdict) {
+        node = "n1";
+        ok("write", 0, writesUntil);
+        ok("read", 0, 20);
+        node = "n2";
+        send("read", 20, 40, Type.INFO, TIMEOUT);
+
+        assertThat(run().verdict()).isEqualTo(verdict);
+    }
+
     @Test
     void isUnknownWhenAKindStallsForMostOfTheRun() {
         ok("read", 0, 12);
