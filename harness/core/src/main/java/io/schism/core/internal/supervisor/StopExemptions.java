@@ -12,8 +12,10 @@ import io.schism.nemesis.spi.family.Recovery;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** Decides whether a fault excuses a node for stopping. Thread-safe. */
@@ -43,6 +45,9 @@ final class StopExemptions {
 
     private final Controls controls;
     private final long origin;
+
+    /** The {@link System#nanoTime()} at which the last probe began that a node answered while a name failed. */
+    private final Map<Node, Long> served = new ConcurrentHashMap<>();
 
     /** Creates the rules of a run whose history starts at the {@link System#nanoTime()} {@code origin}. */
     StopExemptions(Controls controls, long origin) {
@@ -134,8 +139,28 @@ final class StopExemptions {
         // A node that was up before a name failed must survive that.
         long startTime = Recovery.restartTimeout(controls.cluster().timeScale()).toNanos();
         return exit.noticedAt() >= period.from()
-                && (!hidesNames(period) || period.from() - exit.startedAt() <= startTime)
+                && (!hidesNames(period) || (period.from() - exit.startedAt() <= startTime && !hasServed(exit)))
                 && (to == null || (exit.startedAt() <= to && exit.noticedAt() <= to + grace(period, exit.node())));
+    }
+
+    /** Returns whether a failed lookup could excuse the node now, unless it has {@linkplain #served served}. */
+    boolean mayFailToResolve(Node node) {
+        return controls.hazards().of(node).stream()
+                .filter(StopExemptions::hidesNames)
+                .anyMatch(period -> {
+                    Long to = period.to();
+                    return to == null || System.nanoTime() <= to + grace(period, node);
+                });
+    }
+
+    /** Records that a node was ready in a probe that began at a {@link System#nanoTime()}, and so has started. */
+    void served(Node node, long probed) {
+        served.put(node, probed);
+    }
+
+    private boolean hasServed(ProcessExit exit) {
+        Long probed = served.get(exit.node());
+        return probed != null && probed >= exit.startedAt() && probed <= exit.noticedAt();
     }
 
     private long grace(Hazards.Period period, Node node) {

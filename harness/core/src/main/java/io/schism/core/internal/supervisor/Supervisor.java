@@ -171,6 +171,14 @@ public final class Supervisor implements AutoCloseable {
             attempts.keySet().removeAll(recovered);
             crashed.keySet().removeAll(recovered);
         }
+        List<Node> resolving = environment.nodes().stream()
+                .filter(node -> exemptions.mayFailToResolve(node)
+                        && environment.processes().state(node) == State.RUNNING)
+                .toList();
+        if (!resolving.isEmpty()) {
+            long probed = System.nanoTime();
+            ready(resolving, PROBE_TIMEOUT).forEach(node -> exemptions.served(node, probed));
+        }
     }
 
     /** Records new exits and restarts every dead node, including those that the nemesis failed to start. */

@@ -171,6 +171,24 @@ class SupervisorTest {
         assertThat(cluster.state(N1)).isEqualTo(ProcessControl.State.RUNNING);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, false, INVALID", "false, false, VALID", "true, true, VALID"})
+    void aFailedLookupIsACrashOnceTheProcessHasServed(boolean served, boolean restarted, Verdict expected) {
+        cluster.withRestartPolicy.add(N1);
+        hazards.begin(1, Hazard.UNRESOLVED_NAME, cluster.nodes());
+        cluster.controls.processes().restart(N1);
+        if (!served) {
+            cluster.hung.add(N1);
+        }
+        supervisor.inspect();
+        if (restarted) {
+            cluster.controls.processes().restart(N1);
+        }
+        cluster.exit(N1, 1, false, UNKNOWN_HOST);
+
+        assertThat(result().verdict()).isEqualTo(expected);
+    }
+
     @Test
     void warningsOfFailedLookupsDoNotExcuseAnUnrelatedPanic() {
         cluster.withRestartPolicy.add(N1);
