@@ -60,6 +60,10 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
     private final EnvironmentRequest request;
     private final UserContainers containers;
     private final Map<Node, DataDirectory> data;
+
+    /** The nodes of which a note already names an emptied directory. */
+    private final Set<Node> emptied = ConcurrentHashMap.newKeySet();
+
     private final ReappliedNetwork links;
     private final ContainerNames names;
     private final ComposeReplacement replacer;
@@ -593,7 +597,11 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         DataDirectory directory = Objects.requireNonNull(data.get(node));
         Mounts mounts = containers.mounts(node);
         return instrumentation.disks().map(disks -> disks.erase(node)).orElseGet(() -> directory.isInUse(mounts))
-                && !directory.isDoubtful(mounts);
+                && directory.reportEmptied(node.name(), mounts, containers.dataHint(), note -> {
+                    if (emptied.add(node)) {
+                        notes.accept(note);
+                    }
+                });
     }
 
     @Override

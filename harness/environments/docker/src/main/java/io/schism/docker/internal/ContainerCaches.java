@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Finds out whether a node runs a JVM, and how long that caches lookups. Reads each node once. Thread-safe. */
@@ -30,19 +31,33 @@ final class ContainerCaches implements NameCache.Source {
             return cache;
         }
         try {
-            Optional<NameCache> read = processes.pid(node).map(pid -> read(command -> tracers.run(node, pid, command)));
-            read.ifPresent(found -> known.put(node, found));
-            return read.orElse(NameCache.NONE);
+            return processes
+                    .pid(node)
+                    .map(pid -> read(command -> tracers.run(node, pid, command), found -> known.put(node, found)))
+                    .orElse(NameCache.NONE);
         } catch (FaultException unreadable) {
-            return JvmNameCache.DEFAULT; // waiting too long blames nobody
+            return NameCache.NONE;
         }
     }
 
-    private static NameCache read(UnaryOperator<String> shell) {
-        String jvm = shell.apply("jvm_pid");
-        if (jvm.isEmpty()) {
-            return NameCache.NONE;
+    /**
+     * Allows for a cache only if a JVM was seen, and assumes the JDK's if its settings cannot be read.
+     *
+     * @param onRead receives the result if all was read, so that it need not be read again
+     */
+    static NameCache read(UnaryOperator<String> shell, Consumer<NameCache> onRead) {
+        String jvm = "";
+        try {
+            jvm = shell.apply("jvm_pid");
+            NameCache cache = jvm.isEmpty() ? NameCache.NONE : ofJvm(jvm, shell);
+            onRead.accept(cache);
+            return cache;
+        } catch (FaultException unreadable) {
+            return jvm.isEmpty() ? NameCache.NONE : JvmNameCache.DEFAULT;
         }
+    }
+
+    private static NameCache ofJvm(String jvm, UnaryOperator<String> shell) {
         UnaryOperator<String> proc =
                 file -> decode(shell.apply("base64 -w0 /proc/" + jvm + "/" + file + " 2>/dev/null || true"));
         return JvmNameCache.of(

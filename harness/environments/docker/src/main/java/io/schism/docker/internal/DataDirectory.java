@@ -8,6 +8,7 @@ import io.schism.api.system.NodeRequirements;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -70,6 +71,21 @@ record DataDirectory(String path, boolean guessed, List<String> imageVolumes, Li
         Mounts mounts = declared.withImageVolumes(imageVolumes);
         return (guessed && mounts.at(path) != Medium.VOLUME && writesToVolume(declared))
                 || (mounts.mostDurableIn(path) != mounts.at(path) && !hasOwnFile(mounts));
+    }
+
+    /**
+     * Returns whether emptying the directory counts as a loss of the node's data. If that is doubtful, says what was
+     * emptied instead.
+     */
+    boolean reportEmptied(String node, Mounts declared, String dataHint, Consumer<String> notes) {
+        boolean doubtful = isDoubtful(declared);
+        if (doubtful) {
+            notes.accept(
+                    "the directory " + path + " of " + node + " was emptied, because its deployment does not keep it;"
+                            + " no failure is attributed to that, since the data may be on a volume;"
+                            + " name the data directory " + dataHint);
+        }
+        return !doubtful;
     }
 
     /** Returns whether the directory holds data: as a trial start has seen, or else as the user or the system says. */

@@ -5,8 +5,10 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ChangeLog;
+import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.DataFiles;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
@@ -20,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -74,20 +77,34 @@ record DataFinder(List<String> added, Optional<String> likeliest) {
         return new DataFinder(added, largest(files).or(() -> amongAdded(withoutMountPoints(inLayer, mountPoints))));
     }
 
-    /** Returns whether an absolute path in a container, or one of its parents, is a symbolic link. */
+    /**
+     * Returns whether an absolute path in a container, or one of its parents, is a symbolic link.
+     *
+     * @throws EnvironmentException if the engine cannot tell
+     */
     static boolean isLinked(DockerClient client, String container, String path) {
+        return isLinked(
+                path,
+                file -> client.copyArchiveFromContainerCmd(container, file).exec());
+    }
+
+    /** The same, given the source of a file's tar archive. */
+    static boolean isLinked(String path, Function<String, InputStream> archives) {
         for (Path each = Path.of(path); each != null && each.getNameCount() > 0; each = each.getParent()) {
-            try (TarArchiveInputStream archive =
-                    new TarArchiveInputStream(client.copyArchiveFromContainerCmd(container, each.toString())
-                            .exec())) {
+            try (TarArchiveInputStream archive = new TarArchiveInputStream(archives.apply(each.toString()))) {
                 var entry = archive.getNextEntry();
                 if (entry != null && entry.isSymbolicLink()) {
                     return true;
                 }
             } catch (NotFoundException notYetCreated) {
                 // A parent may still be a link.
-            } catch (IOException | DockerException unreadable) {
-                return true; // so that no loss rests on a guess
+            } catch (IOException | DockerException e) {
+                throw new EnvironmentException(
+                        "cannot tell whether the data directory " + path
+                                + " is on a volume,"
+                                + " because the engine could not read " + each + " ("
+                                + String.valueOf(e.getMessage()).strip() + "); check the engine and run again",
+                        e);
             }
         }
         return false;

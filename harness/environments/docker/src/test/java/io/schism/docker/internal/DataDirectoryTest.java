@@ -13,6 +13,7 @@ import io.schism.api.spi.storage.Storage;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.NodeRequirements;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,21 @@ class DataDirectoryTest {
     private Optional<String> named = Optional.empty();
     private Optional<String> ofSystem = Optional.empty();
     private List<String> imageVolumes = List.of();
+
+    @Test
+    void anEmptiedDirectoryIsEitherALossOrNamed() {
+        imageVolumes = List.of("/cache");
+        List<String> notes = new ArrayList<>();
+        DataDirectory certain = find(VOLUME_AT_DATA, "/cache/a", "/data").orElseThrow();
+        DataDirectory doubtful =
+                find(VOLUME_AT_DATA, "/cache/a", "/data", "/data/wal").orElseThrow();
+
+        assertThat(certain.reportEmptied("n1", VOLUME_AT_DATA, "here", notes::add))
+                .isTrue();
+        assertThat(doubtful.reportEmptied("n2", VOLUME_AT_DATA, "here", notes::add))
+                .isFalse();
+        assertThat(notes).singleElement().asString().contains("/cache of n2 was emptied");
+    }
 
     @Test
     void namesTheVolumeBesideWhichTheDataLies() {

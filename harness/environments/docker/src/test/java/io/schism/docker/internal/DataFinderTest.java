@@ -1,14 +1,32 @@
 package io.schism.docker.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
+import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.DataFiles;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DataFinderTest {
+    @Test
+    void neitherAnEngineErrorNorAMissingFileIsALink() {
+        assertThat(DataFinder.isLinked("/var/db", _ -> {
+                    throw new NotFoundException("no such file");
+                }))
+                .isFalse();
+        assertThatThrownBy(() -> DataFinder.isLinked("/var/db", _ -> {
+                    throw new DockerException("busy", 500);
+                }))
+                .isInstanceOf(EnvironmentException.class)
+                .hasMessageContainingAll("/var/db", "busy");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             /a.etcd /a.etcd/member /a.etcd/member/wal /a.etcd/member/wal/0.wal /tmp/pid | /a.etcd
