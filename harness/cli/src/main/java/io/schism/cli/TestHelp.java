@@ -43,11 +43,17 @@ public final class TestHelp {
 
     private static String options(Help help, boolean all) {
         List<OptionSpec> remaining = new ArrayList<>(help.commandSpec().options());
+        List<String> hidden = TestKey.all().stream()
+                .filter(key -> key.is(TestKey.Trait.HIDDEN))
+                .map(TestKey::option)
+                .toList();
+        remaining.removeIf(option -> hidden.contains(option.longestName()));
         StringBuilder text = new StringBuilder();
         for (TestKey.Section section : TestKey.Section.values()) {
             Stream<String> keys = TestKey.all().stream()
                     .filter(key -> key.section() == section && (all || key.is(TestKey.Trait.COMMON)))
-                    .map(TestKey::option);
+                    .map(TestKey::option)
+                    .filter(option -> !hidden.contains(option));
             List<OptionSpec> options = Stream.concat(keys, COMMAND_OPTIONS.getOrDefault(section, List.of()).stream())
                     .map(help.commandSpec()::findOption)
                     .filter(Objects::nonNull)

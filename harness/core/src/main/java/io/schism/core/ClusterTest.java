@@ -223,7 +223,7 @@ public final class ClusterTest {
      */
     public ClusterTest option(String name, String value) {
         List<TestKey<?>> keys = TestKey.all().stream()
-                .filter(key -> key.section() == TestKey.Section.CLUSTER)
+                .filter(key -> key.section() == TestKey.Section.CLUSTER && !key.is(TestKey.Trait.HIDDEN))
                 .filter(key ->
                         !List.of(TestKey.SYSTEM, TestKey.SET, TestKey.CLIENT).contains(key))
                 .toList();

@@ -39,6 +39,7 @@ class TestFileTest {
             set: {version: 3.10, verify: off, empty: '', flags: "--a=b: #c\\n\\e", none: 'null'}
             endpoints: ["127.0.0.1:1", "[::1]:2"]
             hosts: a,b
+            without: ["set:read", "flag:unsafe-no-fsync"]
             compose: ../compose.yaml
             compose-nodes: [db]
             client: python3 client.py

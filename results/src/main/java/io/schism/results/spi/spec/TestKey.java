@@ -53,6 +53,13 @@ public final class TestKey<T> {
             .byDefault(false)
             .declare("Use only the given settings and the defaults, instead of also varying others.");
 
+    public static final TestKey<List<String>> WITHOUT = key(Section.CLUSTER, "without", ValueTypes.NAMES)
+            .label("LIST")
+            .byDefault(List.of())
+            .withTraits(Trait.HIDDEN)
+            .declare("The user's settings that a trial leaves out: set:NAME of a recording, and variable:NAME or "
+                    + "flag:NAME of a Compose file.");
+
     public static final TestKey<String> FROM = key(Section.CLUSTER, "from", ValueTypes.PATH)
             .label("FILE")
             .withTraits(Trait.EXTERNAL)
@@ -347,6 +354,8 @@ public final class TestKey<T> {
     public enum Trait {
         /** The short help shows it. */
         COMMON,
+        /** Schism passes it to its own runs, and no help shows it. */
+        HIDDEN,
         /** It can name a program, a file, an image or a host, so a replay takes it only from the user. */
         EXTERNAL,
         /** It controls the harness's own resources and files, so a replay does not repeat it. */

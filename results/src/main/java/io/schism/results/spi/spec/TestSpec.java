@@ -37,6 +37,9 @@ public final class TestSpec {
     /** The prefix of a name that refers to something bundled with Schism or a plug-in, instead of a file. */
     public static final String BUILTIN = "builtin:";
 
+    /** The prefix of an item of {@link TestKey#WITHOUT} that names an entry of {@link TestKey#SET}. */
+    public static final String SETTING = "set:";
+
     /** The test in which every key has its default. */
     public static final TestSpec EMPTY = new TestSpec(Map.of());
 
@@ -258,8 +261,8 @@ public final class TestSpec {
     }
 
     /**
-     * Returns a copy with the values of another test, as options override a file. Settings are merged by name. A plan
-     * replaces all other keys about faults, and {@code faults}, {@code scenarios} and {@code plan} replace each other.
+     * Returns a copy with the values of another test, as options override a file. Settings are merged by name, apart
+     * from those that the other test is {@linkplain TestKey#WITHOUT without}. A plan replaces all other keys about faults, and {@code faults}, {@code scenarios} and {@code plan} replace each other.
      */
     public TestSpec overriddenBy(TestSpec overrides) {
         TestSpec kept = this;
@@ -268,6 +271,9 @@ public final class TestSpec {
         } else if (overrides.has(TestKey.FAULTS) || overrides.has(TestKey.SCENARIOS)) {
             kept = without(TestKey.PLAN, TestKey.FAULTS, TestKey.SCENARIOS);
         }
+        Map<String, String> settings = new LinkedHashMap<>(get(TestKey.SET));
+        settings.keySet().removeIf(name -> overrides.get(TestKey.WITHOUT).contains(SETTING + name));
+        kept = kept.with(TestKey.SET, settings);
         return of(Stream.concat(
                         kept.bindings.values().stream(), overrides.without(TestKey.SET).bindings.values().stream()))
                 .withSettings(overrides.get(TestKey.SET));

@@ -34,8 +34,9 @@ public final class TestOptions {
     public static void addTo(CommandSpec command, Predicate<TestKey<?>> shown) {
         TestKey.all().stream()
                 .filter(key -> key.isOption() && key.section() != TestKey.Section.COMPARISON)
-                .forEach(key ->
-                        command.addOption(option(key).hidden(!shown.test(key)).build()));
+                .forEach(key -> command.addOption(option(key)
+                        .hidden(!shown.test(key) || key.is(TestKey.Trait.HIDDEN))
+                        .build()));
     }
 
     /**

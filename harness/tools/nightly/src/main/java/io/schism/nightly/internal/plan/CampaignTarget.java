@@ -4,6 +4,7 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.TestDefaults;
 import io.schism.base.spi.secret.Secrets;
+import io.schism.core.spi.options.OwnSettings;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
@@ -257,6 +258,11 @@ public record CampaignTarget(
                 .withOptional(TestKey.ENV, options.find(TestKey.ENV))
                 .withOptional(TestKey.CONFINE, options.find(TestKey.CONFINE))
                 .withSettings(options.get(TestKey.SET));
+    }
+
+    /** Returns the user's settings that a trial can do without. */
+    public OwnSettings ownSettings(Plugins plugins) {
+        return OwnSettings.of(options, plugins);
     }
 
     /** Returns a copy that is explored with other keys than its options. */

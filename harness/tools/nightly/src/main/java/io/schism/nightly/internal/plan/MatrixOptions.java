@@ -26,6 +26,7 @@ public record MatrixOptions(
      */
     public static final List<TestKey<?>> TEST_KEYS = TestKey.all().stream()
             .filter(key -> key.isOption() && key.section() != TestKey.Section.FAULTS)
+            .filter(key -> !key.is(TestKey.Trait.HIDDEN))
             // The other keys of a comparison have no meaning in real time.
             .filter(key -> key.section() != TestKey.Section.COMPARISON || key.equals(TestKey.AGAINST))
             .filter(key -> !List.<TestKey<?>>of(
