@@ -523,7 +523,6 @@
 
 - id: etcd-serializable-reads
   documented: true
-  canary: true
   reason: With read=serializable, a partitioned member reads from its local state
   leads-to: stale-read
   issue: https://jepsen.io/analyses/etcd-3.4.3

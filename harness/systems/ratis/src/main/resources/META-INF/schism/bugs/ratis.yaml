@@ -400,7 +400,6 @@
 
 - id: ratis-stale-reads
   documented: true
-  canary: true
   reason: With read=stale, a partitioned server reads from its local state
   leads-to: stale-read
   reproducer: {nodes: 3, set: {read: stale}, faults: partition@one, fault-interval: 3s, time-limit: 12s}

@@ -59,7 +59,7 @@ public record CampaignLine(
     })
     public sealed interface Purpose {}
 
-    /** A run with a seeded bug. */
+    /** A run with a seeded bug, with which early builds began a campaign. */
     public record Canary() implements Purpose {}
 
     /** The replay of a regression file. */

@@ -58,7 +58,6 @@ public final class KnownBug {
                     ValueTypes.matching("operator|client|state-machine", "must be operator, client or state-machine")),
             Map.entry("standalone", ValueTypes.TEXT),
             Map.entry("reproduced", ValueTypes.matching("\\d{1,6} of [1-9]\\d{0,5}", "must be a rate such as 4 of 5")),
-            Map.entry("canary", ValueTypes.SWITCH),
             Map.entry("builtin", ValueTypes.SWITCH));
     private static final List<String> KEYS = Stream.concat(
                     SCALARS.keySet().stream(),
@@ -290,11 +289,6 @@ public final class KnownBug {
     /** Returns the path of a reproduction that does not need Schism; may be empty. */
     public String standalone() {
         return text("standalone");
-    }
-
-    /** Returns whether a campaign runs the reproducer first, to verify that it detects stale reads. */
-    public boolean canary() {
-        return input.flag("canary");
     }
 
     /** Returns whether the entry ships with its system. */

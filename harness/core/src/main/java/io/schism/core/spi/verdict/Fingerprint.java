@@ -29,7 +29,6 @@ import java.util.regex.Pattern;
 public final class Fingerprint {
     private static final int DIGITS = 8;
     private static final Pattern PATCH_VERSION = Pattern.compile("^(\\S+ \\d+\\.\\d+)\\.\\d[^\\s,]*");
-    private static final Pattern CANARY_SHARD = Pattern.compile("^(canary, [^,]*),.*");
     private static final Pattern NODE_COUNT = Pattern.compile(", \\d+ nodes?$");
 
     private Fingerprint() {}
@@ -197,10 +196,9 @@ public final class Fingerprint {
     }
 
     /**
-     * Returns the name of a target without its patch version, which changes with every upgrade, or a canary's shard.
+     * Returns the name of a target without its patch version, which changes with every upgrade.
      */
     public static String series(String target) {
-        String unpatched = PATCH_VERSION.matcher(target).replaceFirst("$1");
-        return CANARY_SHARD.matcher(unpatched).replaceFirst("$1");
+        return PATCH_VERSION.matcher(target).replaceFirst("$1");
     }
 }

@@ -100,7 +100,7 @@ class KilledEtcdCampaignIT {
         assertThat(finished).isNotEmpty();
         assertThat(campaign.runs()).containsAll(finished).noneMatch(CampaignRun::hasFailure);
         assertThat(campaign.runs())
-                .filteredOn(run -> !run.canary() && !run.inconclusive())
+                .filteredOn(run -> !run.inconclusive())
                 .map(CampaignRun::purpose)
                 .containsExactlyInAnyOrder(new Purpose.Planned(1), new Purpose.Planned(2));
         assertThat(campaign.runs())

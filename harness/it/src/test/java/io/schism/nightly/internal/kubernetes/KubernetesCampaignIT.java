@@ -49,7 +49,7 @@ class KubernetesCampaignIT {
             Files.writeString(directory.resolve("nightly.yaml"), MATRIX);
             compilePlugin();
 
-            // Given two shards, of which the first is in its canary run
+            // Given two shards, of which the first is in its first run
             Process first = startCaller(cluster, callers);
             String firstPod = callers.awaitOutput("\\[1] pod (\\S+)\\n", 0);
             cluster.kubectl("exec", "--namespace=" + NAMESPACE, firstPod, "--", "sh", "-c", AWAIT_RUN);
@@ -69,7 +69,7 @@ class KubernetesCampaignIT {
             assertThat(callers.output()).contains("attached to job", "INVALID").containsOnlyOnce("created job");
             assertThat(outputOfFirstPod)
                     .as("the pod ends its run on SIGTERM, and the caller fetches it")
-                    .containsPattern("\\[1] (\\w+ +\\d+ s  canary|the interrupted run)");
+                    .containsPattern("\\[1] (\\w+ +\\d+ s  |the interrupted run)");
             assertThat(Pattern.compile("\\[1] pod (\\S+)")
                             .matcher(callers.output())
                             .results()
@@ -78,8 +78,7 @@ class KubernetesCampaignIT {
                     .as(callers.output())
                     .hasSize(3);
             CampaignDirectory campaign = CampaignDirectory.named(directory.resolve("runs"), "evicted");
-            List<CampaignRun> runs =
-                    campaign.runs().stream().filter(run -> !run.canary()).toList();
+            List<CampaignRun> runs = campaign.runs();
             assertThat(runs)
                     .as(callers.output())
                     .extracting(CampaignRun::purpose)

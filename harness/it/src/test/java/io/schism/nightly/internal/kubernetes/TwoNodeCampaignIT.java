@@ -118,7 +118,7 @@ class TwoNodeCampaignIT {
                 .contains("Lost during the campaign: node node2")
                 .containsPattern("VALID without .*disk faults");
         assertThat(runsOf("cut"))
-                .filteredOn(run -> !run.canary() && !run.inconclusive())
+                .filteredOn(run -> !run.inconclusive())
                 .extracting(CampaignRun::exploration)
                 .containsExactly(true, false);
         cluster.kubectl("wait", "pod/" + pod, "--for=delete", "--timeout=5m");
@@ -176,7 +176,7 @@ class TwoNodeCampaignIT {
             assertThat(cluster.kubectl("logs", "job/" + next))
                     .contains("UNKNOWN", "campaign " + lost + " was lost with its caller on node node2");
             assertThat(conditions).contains("Failed");
-            assertThat(runsOf(next)).anyMatch(run -> !run.canary());
+            assertThat(runsOf(next)).isNotEmpty();
             assertThat(runsOf(lost)).isNotEmpty();
             assertThat(jobs("schism.io/job")).doesNotContain(shards);
         } finally {

@@ -34,7 +34,6 @@ import java.util.stream.Stream;
 public final class CampaignAssessment {
     private final String name;
     private final Path directory;
-    private final List<CampaignRun> all;
     private final List<CampaignRun> runs;
     private final Gate gate;
     private final EarlierCampaigns earlier;
@@ -51,18 +50,16 @@ public final class CampaignAssessment {
     public CampaignAssessment(CampaignDirectory campaign, EarlierCampaigns earlier, CampaignScope scope, Gate gate) {
         this.name = campaign.name();
         this.directory = campaign.path();
-        this.all = campaign.runs().stream().map(gate::assess).toList();
-        this.runs = all.stream().filter(run -> !run.canary()).toList();
+        this.runs = campaign.runs().stream().map(gate::assess).toList();
         this.gate = gate;
         this.earlier = earlier;
         this.scope = scope;
 
-        List<IndexedRun> indexed = CampaignIndex.of(campaign, all);
-        this.kinds = FindingCard.of(campaign.path(), all, indexed, earlier, gate);
-        this.fixed = earlier.failures(gate)
-                .fixedBy(indexed.stream().filter(run -> !run.subject().canary()).toList());
-        this.changes = TargetChange.of(directory, all, gate);
-        this.survey = Survey.of(directory, all, earlier, gate);
+        List<IndexedRun> indexed = CampaignIndex.of(campaign, runs);
+        this.kinds = FindingCard.of(campaign.path(), runs, indexed, earlier, gate);
+        this.fixed = earlier.failures(gate).fixedBy(indexed);
+        this.changes = TargetChange.of(directory, runs, gate);
+        this.survey = Survey.of(directory, runs, earlier, gate);
         this.unclassified = Survey.undecided(directory, runs);
         Optional<String> undecided = Stream.concat(
                         kinds.stream().filter(FindingCard::undecided).map(FindingCard::heading),
@@ -72,7 +69,7 @@ public final class CampaignAssessment {
                 .map(first -> "undecided whether this failure is old or new: " + first);
         Optional<String> missing = Stream.concat(undecided.or(scope::shortfall).stream(), earlier.warnings().stream())
                 .reduce((some, next) -> some + "; " + next);
-        this.completeness = new Completeness(directory, all, missing, gate.maxUnknown());
+        this.completeness = new Completeness(directory, runs, campaign.missedEarlyCanary(), missing, gate.maxUnknown());
 
         List<Problem> problems = completeness.problems();
         boolean complete = problems.isEmpty();
@@ -362,21 +359,16 @@ public final class CampaignAssessment {
         return directory;
     }
 
-    /** Returns all runs except the canaries (the runs with a seeded bug). */
+    /** Returns all runs, oldest first. */
     public List<CampaignRun> runs() {
         return runs;
     }
 
     /** Returns when the first run started, or the current time if there is none. */
     public Instant started() {
-        return all.stream()
+        return runs.stream()
                 .map(CampaignRun::started)
                 .min(Comparator.naturalOrder())
                 .orElseGet(Instant::now);
-    }
-
-    /** Returns all runs, including the canaries. */
-    public List<CampaignRun> allRuns() {
-        return all;
     }
 }

@@ -73,13 +73,13 @@ public final class CampaignIndex {
         return with(rows);
     }
 
-    private List<CampaignRun> readInto(List<RunsIndex.Run> rows) {
+    private CampaignContents.Held readInto(List<RunsIndex.Run> rows) {
         List<CampaignRun> runs = new ArrayList<>();
-        campaign.forEachRun((run, offset) -> {
+        int lines = campaign.forEachRun((run, offset) -> {
             runs.add(run);
             rows.add(row(run, offset));
         });
-        return runs;
+        return new CampaignContents.Held(lines, runs);
     }
 
     private RunsIndex with(List<RunsIndex.Run> rows) {
@@ -90,7 +90,7 @@ public final class CampaignIndex {
         return new RunsIndex.Run(
                 positionIn(
                         subjects,
-                        new RunsIndex.Subject(run.target(), run.tested().system(), run.build(), run.canary())),
+                        new RunsIndex.Subject(run.target(), run.tested().system(), run.build())),
                 run.workload(),
                 run.request().faults(),
                 run.seed().orElse(null),
@@ -141,10 +141,10 @@ public final class CampaignIndex {
     /** The digest covers all that {@link Baseline#decide} reads of the failures, apart from their counts. */
     private static RunsIndex.Kind kindOf(CampaignRun run, Gate.Ruling ruling) {
         Map<String, String> failures = new LinkedHashMap<>();
-        for (Failure failure : run.unexpectedFailures()) {
+        for (Failure failure : run.failures()) {
             failures.putIfAbsent(Fingerprint.of(run.target(), failure), Fingerprint.describe(run.target(), failure));
         }
-        List<String> traits = Failure.chronological(run.unexpectedFailures()).stream()
+        List<String> traits = Failure.chronological(run.failures()).stream()
                 .map(failure -> String.join(
                         "\n",
                         failure.name(),
@@ -191,7 +191,7 @@ public final class CampaignIndex {
 
     private static List<IndexedRun> runsIn(RunsIndex index, CampaignDirectory campaign) {
         List<IndexedRun.Subject> subjects = index.subjects().stream()
-                .map(each -> new IndexedRun.Subject(each.target(), each.system(), each.build(), each.canary()))
+                .map(each -> new IndexedRun.Subject(each.target(), each.system(), each.build()))
                 .toList();
         List<IndexedRun.Kind> kinds = index.kinds().stream()
                 .map(each -> new IndexedRun.Kind(each.digest(), each.failures(), each.decisions()))

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Finds the problems that keep the absence of failures in a campaign from counting. Immutable. */
 public final class Completeness {
@@ -26,7 +25,7 @@ public final class Completeness {
 
     private final Path directory;
     private final List<CampaignRun> runs;
-    private final List<CampaignRun> canaries;
+    private final boolean missedCanary;
     /** The last attempt of each planned run. */
     private final List<CampaignRun> lastAttempts;
 
@@ -36,12 +35,13 @@ public final class Completeness {
     /**
      * Assesses the runs of a campaign.
      *
-     * @param all the runs including canaries, oldest first; a retry has the purpose of the run that it repeats
+     * @param runs oldest first; a retry has the purpose of the run that it repeats
      */
-    Completeness(Path directory, List<CampaignRun> all, Optional<String> missing, double maxUnknown) {
+    Completeness(
+            Path directory, List<CampaignRun> runs, boolean missedCanary, Optional<String> missing, double maxUnknown) {
         this.directory = directory;
-        this.runs = all.stream().filter(run -> !run.canary()).toList();
-        this.canaries = all.stream().filter(CampaignRun::canary).toList();
+        this.runs = runs;
+        this.missedCanary = missedCanary;
         Map<Purpose, CampaignRun> last = new LinkedHashMap<>();
         runs.forEach(run -> last.put(run.purpose(), run));
         this.lastAttempts = List.copyOf(last.values());
@@ -81,26 +81,9 @@ public final class Completeness {
     }
 
     public Optional<String> canaryProblem() {
-        if (canaryDetected()) {
-            return Optional.empty();
-        }
-        if (canaries.isEmpty()) {
-            return Optional.of("no canary has run, so this campaign may miss bugs");
-        }
-        return Optional.of("the canary's stale reads were not detected, so this campaign may miss bugs"
-                + canaries.stream()
-                        .filter(CampaignRun::inconclusive)
-                        .findFirst()
-                        .map(run ->
-                                " (it was " + run.status() + ": " + run.result().reason() + ")")
-                        .orElse(""));
-    }
-
-    /** Returns whether the canary's seeded bug was detected on every machine that took part in the campaign. */
-    public boolean canaryDetected() {
-        Map<String, List<CampaignRun>> machines = canaries.stream().collect(Collectors.groupingBy(CampaignRun::target));
-        return !machines.isEmpty()
-                && machines.values().stream().allMatch(group -> group.stream().anyMatch(CampaignRun::detectedCanary));
+        return missedCanary
+                ? Optional.of("the canary's stale reads were not detected, so this campaign may miss bugs")
+                : Optional.empty();
     }
 
     /** Returns the planned runs whose last attempt was inconclusive. */
@@ -129,9 +112,7 @@ public final class Completeness {
 
     /** Names the runs whose result was lost. Each may have seen a violation, so none is tolerated. */
     private Optional<String> describeLosses() {
-        List<CampaignRun> lost = Stream.concat(runs.stream(), canaries.stream())
-                .filter(CampaignRun::lostResult)
-                .toList();
+        List<CampaignRun> lost = runs.stream().filter(CampaignRun::lostResult).toList();
         return lost.stream()
                 .findFirst()
                 .map(first -> "a result of " + first.workload() + " on " + first.target() + " was lost"
@@ -218,15 +199,5 @@ public final class Completeness {
                         RunLinks.report(directory, group.get(0))))
                 .sorted(Comparator.comparingLong(Group::count).reversed())
                 .toList();
-    }
-
-    String canary() {
-        if (canaries.isEmpty()) {
-            return "No canary has run yet.";
-        }
-        return "The canary run lets nodes serve reads from local state, to verify that the campaign can detect bugs."
-                + (canaryDetected()
-                        ? " Its stale reads were detected, as expected."
-                        : " Its stale reads were not detected in " + Formats.count(canaries.size(), "attempt") + ".");
     }
 }

@@ -46,7 +46,7 @@ public final class EarlierCampaigns {
             if (run.findings() != null) {
                 ids.addAll(run.failures().keySet());
             }
-            if (run.conclusive() && !run.subject().canary()) {
+            if (run.conclusive()) {
                 systems.add(run.subject().system());
             }
         }

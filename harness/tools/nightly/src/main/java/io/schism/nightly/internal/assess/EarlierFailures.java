@@ -79,7 +79,7 @@ public final class EarlierFailures {
             }
             failed.add(new FailedRun(findings.campaign(), findings.directory(), ruling));
             for (Finding decision : ruling.decisions()) {
-                if (!decision.passes() && !run.subject().canary()) {
+                if (!decision.passes()) {
                     unresolved.remove(List.of(run.target(), decision.id()));
                     unresolved.put(List.of(run.target(), decision.id()), run);
                     failedSeeds.add(run.seed());

@@ -130,7 +130,6 @@ public record FindingCard(
                     .sorted()
                     .toList();
             long totalRuns = runs.stream()
-                    .filter(run -> run.canary() == representative.canary())
                     .filter(run -> run.target().equals(representative.target()) && workloads.contains(run.workload()))
                     .count();
             KnownBug entry = gate.baseline().find(id).orElse(null);

@@ -30,13 +30,13 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
         this(baseline, today, maxUnknown, false);
     }
 
-    /** Returns one decision for each fingerprint of a run; for a canary, only of system failures. */
+    /** Returns one decision for each fingerprint of a run. */
     public List<Finding> decide(CampaignRun run) {
         return baseline.decide(
                 run.tested(),
                 !run.explanation().build().custom(),
                 run.execution().verifiedFaults(),
-                Failure.chronological(run.unexpectedFailures()),
+                Failure.chronological(run.failures()),
                 today);
     }
 
@@ -70,9 +70,7 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
      * {@linkplain Judge#doubt doubt} about others, as when the baseline is added on merging or resuming.
      */
     public CampaignRun assess(CampaignRun run) {
-        return run.canary() || run.inconclusive()
-                ? run
-                : doubt(run).map(run::with).orElse(run);
+        return run.inconclusive() ? run : doubt(run).map(run::with).orElse(run);
     }
 
     /**

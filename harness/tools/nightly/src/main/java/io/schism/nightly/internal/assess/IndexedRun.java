@@ -33,9 +33,9 @@ public record IndexedRun(
      * @param series the {@linkplain Fingerprint#series series} of the target
      * @param build empty if unknown
      */
-    record Subject(String target, String series, String system, String build, boolean canary) {
-        Subject(String target, String system, String build, boolean canary) {
-            this(target, Fingerprint.series(target), system, build, canary);
+    record Subject(String target, String series, String system, String build) {
+        Subject(String target, String system, String build) {
+            this(target, Fingerprint.series(target), system, build);
         }
     }
 

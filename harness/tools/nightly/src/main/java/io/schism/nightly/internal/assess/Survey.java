@@ -40,7 +40,6 @@ public record Survey(
         boolean allRead = earlier.warnings().isEmpty();
         Predicate<String> surveyed = system -> allRead && earlier.haveTested(system);
         List<String> systems = runs.stream()
-                .filter(run -> !run.canary())
                 .map(run -> run.tested().system())
                 .distinct()
                 .sorted()

@@ -189,8 +189,7 @@ public record TargetChange(
     }
 
     private static boolean lists(CampaignRun run, Fix fix) {
-        return run.unexpectedFailures().stream()
-                        .anyMatch(failure -> isSame(fix, failure.bug(), List.of(failure.anomaly())))
+        return run.failures().stream().anyMatch(failure -> isSame(fix, failure.bug(), List.of(failure.anomaly())))
                 || Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
                         .anyMatch(found -> isSame(fix, found.bug(), found.anomalies()));
     }

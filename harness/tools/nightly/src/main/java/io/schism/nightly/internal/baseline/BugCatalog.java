@@ -3,10 +3,7 @@ package io.schism.nightly.internal.baseline;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.plan.Matrix;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,22 +51,5 @@ public final class BugCatalog {
     /** Returns the bug with this id. */
     public Optional<KnownBug> find(String id) {
         return all.stream().filter(bug -> bug.id().equals(id)).findFirst();
-    }
-
-    /**
-     * Returns the canary of the first system in the matrix that has one, which also exercises that system's adapter.
-     * Falls back to the first installed system that has one.
-     */
-    public Optional<TestSpec> canary(Matrix matrix) {
-        List<TestSpec> canaries = all.stream()
-                .filter(KnownBug::canary)
-                .flatMap(bug -> bug.reproducer().stream())
-                .toList();
-        return matrix.targets().stream()
-                .flatMap(target -> canaries.stream()
-                        .filter(test -> test.get(TestKey.SYSTEM).equals(target.system()))
-                        .map(test -> test.withOptional(TestKey.BINARY, target.version())))
-                .findFirst()
-                .or(() -> canaries.stream().findFirst());
     }
 }

@@ -168,15 +168,6 @@ public final class TimeBudget {
                 .plus(MARGIN);
     }
 
-    /** Returns the time to allow for another attempt of the canary. */
-    public Duration neededForCanary() {
-        return campaignDirectory.runs().stream()
-                .filter(CampaignRun::canary)
-                .map(CampaignRun::duration)
-                .min(Duration::compareTo)
-                .orElse(MIN_RUN_DURATION);
-    }
-
     /** Returns after how long a run that starts now must be stopped. */
     public Duration untilDeadline() {
         return budget.plus(GRACE).minus(spent());

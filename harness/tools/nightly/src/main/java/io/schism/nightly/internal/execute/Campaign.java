@@ -48,8 +48,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
- * detected, comes first. The regression files, the rehearsals of upgrades and the unresolved failures of earlier campaigns follow. Each target then
+ * A campaign: many runs under one time budget, with one verdict. The regression files, the rehearsals of upgrades
+ * and the unresolved failures of earlier campaigns come first. Each target then
  * gets a search in lock-step, and the combinations of workload and faults that were tested least recently, as adjusted
  * by {@link Steering} and {@link RunSizer}. Part of the budget is reserved for shrinking new failures.
  *
@@ -58,9 +58,6 @@ import java.util.function.LongSupplier;
 public final class Campaign {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
-
-    /** After {@code budget / CANARY_BUDGET_DIVISOR}, further attempts of the canary wait for the end of the plan. */
-    private static final int CANARY_BUDGET_DIVISOR = 10;
 
     /** The campaign ends when this many consecutive runs of the plan are too long for the remaining time. */
     private static final int MAX_OVERSIZED_RUNS = 8;
@@ -95,7 +92,7 @@ public final class Campaign {
     /** Why some regression files cannot be played, which prevents a valid verdict. */
     private Optional<String> unplayable = Optional.empty();
 
-    /** The number of runs that this process has completed, excluding canaries. */
+    /** The number of runs that this process has completed. */
     private int completedRuns;
     /** The planned runs that were skipped because their target kept failing without a verdict. */
     private int skippedRuns;
@@ -204,7 +201,6 @@ public final class Campaign {
                 this.campaignDirectory,
                 process,
                 planOptions.capacity().jobs(),
-                time,
                 sizer,
                 preparer,
                 recorder,
@@ -275,7 +271,6 @@ public final class Campaign {
             progress.accept(
                     "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
         }
-        executor.canary(gate, () -> time.spent().compareTo(time.total().dividedBy(CANARY_BUDGET_DIVISOR)) < 0);
         regressions.forEach((purpose, replay) -> {
             if (!completed.contains(purpose) && time.hasTimeForRun(Duration.ZERO)) {
                 executor.executeWithRetry(purpose, replay, gate);
@@ -332,9 +327,6 @@ public final class Campaign {
         completedRuns += scheduler.completedRuns();
         var _ = triage.continueUndecided(gate);
         shrinker.shrinkRemainingFailures(report(inProgressStatus(), true));
-        if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
-            executor.canary(gate, () -> time.fitsBeforeDeadline(time.neededForCanary()));
-        }
         CampaignCleaner cleaner = new CampaignCleaner(matrix.plugins(), campaignDirectory, progress);
         cleaner.cleanKilledRuns();
         cleaner.removeLeakedContainers();
@@ -391,7 +383,7 @@ public final class Campaign {
             return unproven.get();
         }
         // A campaign that was interrupted just before its end has nothing left to run, but has done its work.
-        if (completedRuns == 0 && (!resumed || campaignDirectory.runs().stream().allMatch(CampaignRun::canary))) {
+        if (completedRuns == 0 && (!resumed || campaignDirectory.runs().isEmpty())) {
             if (oversizedRuns == 0) {
                 return "no run was executed: no planned run is left; increase --max-runs or choose a new --name";
             }

@@ -147,8 +147,7 @@ record FinishedRun(
                         incomplete,
                         stored.isPresent(),
                         result.map(Observed::scope).orElse(Scope.EMPTY)),
-                stored.filter(found -> !(purpose instanceof Purpose.Canary))
-                        .map(found -> Explanation.of(
+                stored.map(found -> Explanation.of(
                                 found,
                                 Optional.of(initial.description())
                                         .filter(_ -> !initial.sha256().isEmpty())))

@@ -2,9 +2,7 @@ package io.schism.nightly.internal.execute;
 
 import io.schism.core.spi.options.Jobs;
 import io.schism.nightly.internal.assess.Gate;
-import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.budget.RunSizer;
-import io.schism.nightly.internal.budget.TimeBudget;
 import io.schism.nightly.internal.execute.CampaignJob.Attempt;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.Matrix;
@@ -17,21 +15,18 @@ import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.Purpose;
 import io.schism.nightly.internal.triage.Triage;
 import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.spec.TestSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Executes the runs that have the machine to themselves, and decides when a run is repeated. Not thread-safe. */
 final class RunExecutor {
-    private static final int MAX_CANARY_ATTEMPTS = 4;
     private static final int MAX_ATTEMPTS = 2;
 
     /** The attempts of a run that so far has been inconclusive only on the tested build. */
@@ -50,7 +45,6 @@ final class RunExecutor {
     private final CampaignDirectory campaignDirectory;
     private final CampaignJob firstJob;
     private final Jobs jobs;
-    private final TimeBudget time;
     private final RunSizer sizer;
     private final RunPreparer preparer;
     private final RunRecorder recorder;
@@ -63,7 +57,6 @@ final class RunExecutor {
             CampaignDirectory campaignDirectory,
             Runner process,
             Jobs jobs,
-            TimeBudget time,
             RunSizer sizer,
             RunPreparer preparer,
             RunRecorder recorder,
@@ -74,7 +67,6 @@ final class RunExecutor {
         this.campaignDirectory = campaignDirectory;
         this.firstJob = new CampaignJob(process, campaignDirectory);
         this.jobs = jobs;
-        this.time = time;
         this.sizer = sizer;
         this.preparer = preparer;
         this.recorder = recorder;
@@ -84,31 +76,6 @@ final class RunExecutor {
     /** Returns the job of the runs that have the machine to themselves. */
     CampaignJob firstJob() {
         return firstJob;
-    }
-
-    /**
-     * Verifies that the campaign can detect a bug, by retrying the canary until it is detected.
-     *
-     * @param mayRetry whether there is time for another attempt
-     */
-    void canary(Gate gate, BooleanSupplier mayRetry) {
-        Optional<TestSpec> canary = BugCatalog.of(matrix.plugins()).canary(matrix);
-        if (canary.isEmpty()) {
-            progress.accept("no installed system has a canary, so the campaign cannot be valid");
-            return;
-        }
-        PlannedRun planned = PlannedRun.canary(canary.get());
-        long previousAttempts =
-                campaignDirectory.runs().stream().filter(CampaignRun::canary).count();
-        boolean detected = campaignDirectory.runs().stream().anyMatch(CampaignRun::detectedCanary);
-        for (long i = previousAttempts; i < MAX_CANARY_ATTEMPTS && !detected && !time.stopped(); i++) {
-            if (i > 0 ? !mayRetry.getAsBoolean() : time.left().isZero()) {
-                return;
-            }
-            detected = executeAndRecord(new Purpose.Canary(), planned, gate)
-                    .filter(CampaignRun::detectedCanary)
-                    .isPresent();
-        }
     }
 
     /**

@@ -73,14 +73,12 @@ final class RunPreparer {
             }
             TestSpec inCampaign = planned.test()
                     .withOptional(TestKey.CRASH_POINTS, planned.crashPointsFile(campaignDirectory.path()));
-            if (!(purpose instanceof Purpose.Canary)) {
-                // A run ends at its first new failure, so it must reach the same ids and decisions as the campaign.
-                inCampaign = inCampaign.with(TestKey.TARGET_NAME, planned.target());
-                Baseline tolerated = inRealTime
-                        .map(found -> triage.tolerated(found, gate.baseline()))
-                        .orElse(gate.baseline());
-                command.addAll(BaselineFile.export(tolerated, job.directory()));
-            }
+            // A run ends at its first new failure, so it must reach the same ids and decisions as the campaign.
+            inCampaign = inCampaign.with(TestKey.TARGET_NAME, planned.target());
+            Baseline tolerated = inRealTime
+                    .map(found -> triage.tolerated(found, gate.baseline()))
+                    .orElse(gate.baseline());
+            command.addAll(BaselineFile.export(tolerated, job.directory()));
             if (purpose instanceof Purpose.Planned && inRealTime.isPresent()) {
                 inCampaign = withFailureHandling(inCampaign, inRealTime.get());
             }

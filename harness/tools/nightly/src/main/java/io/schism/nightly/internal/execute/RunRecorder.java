@@ -27,7 +27,6 @@ import io.schism.results.spi.store.VerdictFormats;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +110,6 @@ final class RunRecorder {
             return Optional.empty();
         }
         if (process.cutShort()
-                && !run.canary()
                 && !run.lostResult()
                 && run.inconclusive()
                 && !gate.rejects(run)
@@ -166,10 +164,8 @@ final class RunRecorder {
         if (planned.exploration()) {
             return run; // a search has compared its own failures
         }
-        // The crash of a canary is old if it is a known bug of the reference, or if no target is changed.
-        CampaignRun presumed = target.or(() -> targets.stream().min(Comparator.comparing(CampaignTarget::unchanged)))
-                .map(found -> triage.presume(run, found, gate))
-                .orElse(run);
+        CampaignRun presumed =
+                target.map(found -> triage.presume(run, found, gate)).orElse(run);
         return run.regression()
                 ? Regressions.compare(
                         presumed,
@@ -227,10 +223,6 @@ final class RunRecorder {
                 run.workload(),
                 String.join(" ", run.request().faults()),
                 "  (" + (left >= 60 ? left / 60 + " h " : "") + left % 60 + " min left)"));
-        if (run.canary() && !run.hasFailure()) {
-            progress.accept("        " + run.outcome());
-            return run;
-        }
         for (Finding decision : gate.decide(run)) {
             progress.accept("        " + decision.status().id() + " " + gate.label(decision, run) + ": "
                     + decision.failure().message()

@@ -17,12 +17,10 @@ public final class EarlyTargets {
      *
      * @param system the system of the stored test, if it names one
      * @param search whether the run was a search
-     * @param canary whether the run had a seeded bug, so that the name says nothing about its software
      */
-    public static TestTarget read(String name, Optional<String> system, boolean search, boolean canary) {
+    public static TestTarget read(String name, Optional<String> system, boolean search) {
         String named = system.orElseGet(() -> name.split("[ ,]", 2)[0]);
-        return new TestTarget(
-                name, named, canary ? named : name.split(", ", 2)[0], search || name.endsWith(RunInfo.LOCK_STEP));
+        return new TestTarget(name, named, name.split(", ", 2)[0], search || name.endsWith(RunInfo.LOCK_STEP));
     }
 
     /** Returns why a target leaves out a fault, given the stored reason; empty if no campaign uses that fault. */

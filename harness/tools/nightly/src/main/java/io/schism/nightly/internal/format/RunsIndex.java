@@ -16,10 +16,10 @@ public record RunsIndex(
         List<IndexedFinding> sightings,
         List<Run> runs) {
     /** Raise it when a key changes. An index needs no migration, because another build of Schism rebuilds it. */
-    public static final int VERSION = 1;
+    public static final int VERSION = 2;
 
     /** What a run has tested. */
-    public record Subject(String target, String system, String build, boolean canary) {}
+    public record Subject(String target, String system, String build) {}
 
     /** The failures of a run, without their counts. */
     public record Kind(String digest, Map<String, String> failures, List<String> decisions) {}

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -151,19 +150,6 @@ public record PlannedRun(
      */
     static long snapshotSeed(long seed) {
         return seed - seed % 2;
-    }
-
-    /** Returns the run with which a campaign verifies that it can detect a bug. */
-    public static PlannedRun canary(TestSpec test) {
-        String settings =
-                test.get(TestKey.SET).entrySet().stream().map(String::valueOf).collect(Collectors.joining(" "));
-        return new PlannedRun(
-                "canary, " + test.get(TestKey.SYSTEM) + " with " + settings,
-                test.find(TestKey.WORKLOAD).orElse("register"),
-                List.of(),
-                List.of(CampaignRun.TEST),
-                test,
-                false);
     }
 
     /** Returns the system's default, or 0 if the target has an option that sets or depends on the number of nodes. */
@@ -317,7 +303,7 @@ public record PlannedRun(
         return budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0 ? Duration.ofSeconds(45) : LONG_TIME_LIMIT.plusSeconds(30);
     }
 
-    /** Returns this run with a longer time limit if the budget of its target allows it. The canary is unchanged. */
+    /** Returns this run with a longer time limit if the budget of its target allows it. */
     public PlannedRun lengthenedFor(Duration budget) {
         Duration needed = faults.contains(Scenarios.ID) ? BUDGET_FOR_LONG_TARGETED_RUNS : BUDGET_FOR_LONG_RUNS;
         return budget.compareTo(needed) >= 0 ? withTimeLimit(LONG_TIME_LIMIT) : this;

@@ -46,8 +46,7 @@ public final class ScopeAssembler {
             String missing,
             boolean isShort,
             boolean isShard) {
-        List<CampaignRun> runs =
-                recorded.stream().filter(run -> !run.canary()).map(gate::assess).toList();
+        List<CampaignRun> runs = recorded.stream().map(gate::assess).toList();
         List<CampaignTarget> usable =
                 targets.stream().filter(CampaignTarget::usable).toList();
         Scope scope = TargetScope.sum(matrix.plugins().faults(), targets, runs, matrix.faults());

@@ -30,9 +30,8 @@ final class TargetScope {
     private TargetScope(FaultCatalog catalog, CampaignTarget target, List<CampaignRun> all) {
         this.catalog = catalog;
         this.target = target;
-        this.runs = all.stream()
-                .filter(run -> !run.canary() && run.target().equals(target.name()))
-                .toList();
+        this.runs =
+                all.stream().filter(run -> run.target().equals(target.name())).toList();
         this.searches = all.stream()
                 .filter(run -> run.exploration() && run.target().equals(target.exploredAs()) && run.verdict() != null)
                 .count();
@@ -43,7 +42,7 @@ final class TargetScope {
             FaultCatalog catalog, List<CampaignTarget> targets, List<CampaignRun> runs, List<String> namedFaults) {
         Set<String> planned = targets.stream().map(CampaignTarget::name).collect(Collectors.toSet());
         Stream<Scope> others = runs.stream()
-                .filter(run -> !run.canary() && !planned.contains(run.target()))
+                .filter(run -> !planned.contains(run.target()))
                 .map(run -> new Scope(itemsOf(run).toList()).on(run.target()));
         return new Scope(Stream.concat(
                         targets.stream()

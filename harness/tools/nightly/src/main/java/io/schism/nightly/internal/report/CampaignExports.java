@@ -240,10 +240,6 @@ final class CampaignExports {
                 .groups()
                 .forEach(group -> text.append("schism_campaign_inconclusive_attempts{reason=\"%s\"} %d\n"
                         .formatted(label(group.reason()), group.count())));
-        metric(text, "canary_detected", "1 if the canary's seeded bug was detected, otherwise 0.");
-        text.append("schism_campaign_canary_detected ")
-                .append(assessed.completeness().canaryDetected() ? 1 : 0)
-                .append('\n');
         return text.toString();
     }
 

@@ -72,14 +72,6 @@ final class CampaignJunit {
         if (!campaign.assessed().scope().upgrades().isEmpty()) {
             cases.add(whole("nothing rules out the upgrade", campaign.assessed().noGo(), CaseStatus.FAILURE));
         }
-        List<CampaignRun> failedCanaries = campaign.assessed().kinds().stream()
-                .map(FindingCard::representative)
-                .filter(CampaignRun::canary)
-                .distinct()
-                .toList();
-        if (!failedCanaries.isEmpty()) {
-            cases.add(failures("safety", failedCanaries, Duration.ZERO, failure -> true));
-        }
         return cases;
     }
 

@@ -232,14 +232,14 @@ public final class CampaignReport {
                     CLOCK.format(run.started()),
                     status,
                     switch (status) {
-                        case "valid", "found", "accepted" -> "valid";
+                        case "valid", "accepted" -> "valid";
                         case "invalid" -> "invalid";
                         default -> "unknown";
                     },
-                    run.canary() ? run.target() : run.workload() + " on " + run.target(),
+                    run.workload() + " on " + run.target(),
                     String.join(", ", run.request().faults()),
                     Formats.duration(run.duration().toNanos()),
-                    run.outcome(),
+                    run.result().reason(),
                     RunLinks.report(directory, run));
         }
     }
@@ -264,7 +264,7 @@ public final class CampaignReport {
     }
 
     List<Line> lines() {
-        return assessed.allRuns().stream()
+        return assessed.runs().stream()
                 .map(run -> Line.of(assessed.directory(), run, assessed.gate()))
                 .toList();
     }

@@ -110,7 +110,7 @@ public final class MergedCampaign {
                 translateTest(run, campaign, known.paths);
                 return decided;
             });
-            campaign.replace(runs);
+            campaign.replace(runs, shardDirectories, destination::partName);
             List<CampaignTarget> all = List.copyOf(targets.values());
             CampaignTarget.write(all, campaign);
             matrix.file().write(campaign);
@@ -141,8 +141,7 @@ public final class MergedCampaign {
      */
     public static String nameOf(List<Path> shardDirectories) {
         for (Path part : shardDirectories) {
-            if (StoredPlan.in(part).isEmpty()
-                    && CampaignDirectory.at(part).runs().isEmpty()) {
+            if (StoredPlan.in(part).isEmpty() && CampaignDirectory.at(part).lineCount() == 0) {
                 throw new UsageException(
                         part + " contains no campaign runs; pass the directory that contains campaign.jsonl");
             }
@@ -210,9 +209,10 @@ public final class MergedCampaign {
         Stream<String> unfinished = shards.stream()
                 .filter(shard -> !shard.missing().isEmpty())
                 .map(shard -> "shard " + shard.part() + ": " + shard.missing());
-        // Even a shard without time for a run has its canary, so an empty one was not copied completely.
+        // A shard without runs that neither says why nor counts them was not copied completely.
         Stream<String> empty = shardDirectories.stream()
-                .filter(part -> CampaignDirectory.at(part).runs().isEmpty())
+                .filter(part -> CampaignDirectory.at(part).lineCount() == 0)
+                .filter(part -> !new CampaignContents(CampaignDirectory.at(part)).countsRuns())
                 .filter(part -> CampaignShard.read(part)
                         .filter(shard -> !shard.missing().isEmpty())
                         .isEmpty())
@@ -242,12 +242,9 @@ public final class MergedCampaign {
         return campaign.path().resolve(MergeDestination.name(part));
     }
 
-    /**
-     * Relocates a run into the merged campaign. A canary run is labeled with the name of its shard, because each shard
-     * must prove with its own canary run that it can detect a known bug.
-     */
+    /** Relocates a run into the merged campaign. */
     private static CampaignRun relocate(CampaignRun run, String part) {
         String directory = run.trustedDirectory().map(path -> part + "/" + path).orElse("");
-        return run.at(run.canary() ? run.target() + ", " + part : run.target(), directory);
+        return run.at(run.target(), directory);
     }
 }

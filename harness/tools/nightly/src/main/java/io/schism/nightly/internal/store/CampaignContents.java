@@ -2,6 +2,7 @@ package io.schism.nightly.internal.store;
 
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.text.Formats;
+import io.schism.nightly.internal.format.EarlyCanaries;
 import io.schism.nightly.internal.format.EarlySummary;
 import io.schism.nightly.internal.format.ShardFile;
 import io.schism.results.spi.store.RunStoreException;
@@ -54,7 +55,7 @@ public final class CampaignContents {
             RECORDS.forEach(name -> digestOf(name).ifPresent(digest -> digests.put(name, digest)));
             digests.put(ShardFile.NAME, digestOf(progress));
         }
-        ShardFile stated = progress.with(new ShardFile.Holds(campaign.runs().size(), digests));
+        ShardFile stated = progress.with(new ShardFile.Holds(campaign.lineCount(), digests));
         campaign.write(ShardFile.NAME, ShardFile.FORMAT, List.of(stated));
     }
 
@@ -66,7 +67,12 @@ public final class CampaignContents {
         } catch (RunStoreException damaged) {
             return; // whoever relies on it calls verify, and a merge replaces it
         }
-        holds.ifPresent(stated -> requireRuns(campaign.runs().size(), stated.runs(), false, ShardFile.NAME));
+        holds.ifPresent(stated -> requireRuns(campaign.lineCount(), stated.runs(), false, ShardFile.NAME));
+    }
+
+    /** Returns whether it states how many runs it has, which early builds did not. */
+    public boolean countsRuns() {
+        return shardFile().map(ShardFile::holds).isPresent();
     }
 
     /** Returns whether the campaign has had runs, even if their records are gone. */
@@ -89,11 +95,14 @@ public final class CampaignContents {
      * @throws RunStoreException if the campaign differs from what it has stated, or the statement is damaged
      */
     public void verify(List<String> records) {
-        verify(records, campaign::runs);
+        verify(records, () -> new Held(campaign.lineCount(), campaign.runs()));
     }
 
+    /** What {@code campaign.jsonl} holds. */
+    public record Held(int lines, List<CampaignRun> runs) {}
+
     /** Like {@link #verify(List)}, for a caller that reads the runs itself. Asks for them at most once. */
-    public void verify(List<String> records, Supplier<List<CampaignRun>> runs) {
+    public void verify(List<String> records, Supplier<Held> held) {
         // The statement is read first, because a campaign in progress writes it last.
         Optional<ShardFile> shard = shardFile();
         boolean finished = shard.filter(found -> !found.resumable()).isPresent();
@@ -103,10 +112,10 @@ public final class CampaignContents {
             if (finished && summary.filter(EarlySummary::ranNothing).isEmpty()) {
                 List.of(CampaignDirectory.RUNS_FILE, TARGETS).forEach(this::requireWhole);
             }
-            summary.ifPresent(stated -> compareWith(stated, runs.get(), finished));
+            summary.ifPresent(stated -> compareWith(stated, held.get().runs(), finished));
             return;
         }
-        requireRuns(runs.get().size(), holds.get().runs(), finished, ShardFile.NAME);
+        requireRuns(held.get().lines(), holds.get().runs(), finished, ShardFile.NAME);
         Map<String, String> digests = holds.get().sha256();
         if (finished || !digests.isEmpty()) {
             if (!digestOf(shard.orElseThrow()).equals(digests.get(ShardFile.NAME))) {
@@ -151,15 +160,15 @@ public final class CampaignContents {
 
     private void compareWith(EarlySummary summary, List<CampaignRun> runs, boolean finished) {
         long held = runs.stream()
-                .filter(run -> !run.canary())
                 .map(CampaignRun::purpose)
+                .filter(purpose -> !purpose.equals(Purpose.of(EarlyCanaries.REMAINDER)))
                 .distinct()
                 .count();
         summary.runs().ifPresent(stated -> requireRuns(held, stated, finished, EarlySummary.NAME));
         for (EarlySummary.Failure listed : summary.failures()) {
             // An id can change with the build that computes it.
             if (runs.stream()
-                    .flatMap(run -> run.unexpectedFailures().stream())
+                    .flatMap(run -> run.failures().stream())
                     .noneMatch(failure -> failure.checker().equals(listed.checker())
                             && failure.kind().equals(listed.anomaly()))) {
                 throw differs(CampaignDirectory.RUNS_FILE, "lacks a failure that summary.json lists");

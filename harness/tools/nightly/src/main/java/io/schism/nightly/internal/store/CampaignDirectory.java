@@ -3,6 +3,8 @@ package io.schism.nightly.internal.store;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
+import io.schism.nightly.internal.format.EarlyCanaries;
+import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.FirstRun;
@@ -25,11 +27,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +62,11 @@ public final class CampaignDirectory {
 
     private final Path path;
 
-    private final JsonLines.CachingReader<CampaignRun> runsReader;
+    private final JsonLines.CachingReader<CampaignLines.Entry> runsReader;
 
     private CampaignDirectory(Path path) {
         this.path = path;
-        runsReader = new JsonLines.CachingReader<>(path.resolve(RUNS_FILE), CampaignLines.FORMAT);
+        runsReader = new JsonLines.CachingReader<>(path.resolve(RUNS_FILE), CampaignLines.ENTRIES);
     }
 
     /**
@@ -266,16 +271,38 @@ public final class CampaignDirectory {
      * @throws RunStoreException if {@code campaign.jsonl} is unreadable or damaged
      */
     public List<CampaignRun> runs() {
-        return runsReader.read();
+        return runsReader.read().stream().flatMap(entry -> entry.run().stream()).toList();
+    }
+
+    /** Returns the number of lines of {@code campaign.jsonl}, which include those of {@link EarlyCanaries}. */
+    public int lineCount() {
+        return runsReader.read().size();
+    }
+
+    /** Returns whether an early build has recorded a canary that was {@linkplain EarlyCanaries#missed missed}. */
+    public boolean missedEarlyCanary() {
+        return EarlyCanaries.missed(earlyCanaries());
+    }
+
+    private List<CampaignLine> earlyCanaries() {
+        return runsReader.read().stream()
+                .flatMap(entry -> entry.canary().stream())
+                .toList();
     }
 
     /**
      * Passes each of the {@link #runs} to a consumer, with the position of its line in bytes, and keeps none.
      *
+     * @return the {@link #lineCount}
      * @throws RunStoreException if {@code campaign.jsonl} is unreadable or damaged
      */
-    public void forEachRun(ObjLongConsumer<CampaignRun> consumer) {
-        JsonLines.forEach(runsFile(), CampaignLines.FORMAT, consumer);
+    public int forEachRun(ObjLongConsumer<CampaignRun> consumer) {
+        AtomicInteger lines = new AtomicInteger();
+        JsonLines.forEach(runsFile(), CampaignLines.ENTRIES, (entry, offset) -> {
+            lines.incrementAndGet();
+            entry.run().ifPresent(run -> consumer.accept(run, offset));
+        });
+        return lines.get();
     }
 
     /**
@@ -286,7 +313,8 @@ public final class CampaignDirectory {
     public Optional<CampaignRun> runAt(long offset, Instant started) {
         Predicate<CampaignRun> sought = run -> run.started().equals(started);
         try {
-            return JsonLines.readAt(runsFile(), offset, CampaignLines.FORMAT)
+            return JsonLines.readAt(runsFile(), offset, CampaignLines.ENTRIES)
+                    .flatMap(CampaignLines.Entry::run)
                     .filter(sought)
                     .or(() -> runs().stream().filter(sought).findFirst());
         } catch (RunStoreException unreadable) {
@@ -307,7 +335,21 @@ public final class CampaignDirectory {
 
     /** Replaces all records. */
     public void replace(List<CampaignRun> runs) {
-        write(RUNS_FILE, lines(runs));
+        write(RUNS_FILE, lines(CampaignLine.FORMAT, earlyCanaries()) + lines(runs));
+    }
+
+    /**
+     * Replaces all records with those of merged shards.
+     *
+     * @param partName names the shard at a position
+     */
+    public void replace(List<CampaignRun> runs, List<Path> shards, IntFunction<String> partName) {
+        List<CampaignLine> canaries = IntStream.range(0, shards.size())
+                .boxed()
+                .flatMap(i -> at(shards.get(i)).earlyCanaries().stream()
+                        .map(line -> EarlyCanaries.inShard(line, partName.apply(i))))
+                .toList();
+        write(RUNS_FILE, lines(CampaignLine.FORMAT, canaries) + lines(runs));
     }
 
     /** Returns the content of a {@code campaign.jsonl} with these runs. */

@@ -4,6 +4,7 @@ import static io.schism.results.spi.format.StoredFormat.constant;
 import static io.schism.results.spi.format.StoredFormat.map;
 
 import io.schism.checkers.Verdict;
+import io.schism.nightly.internal.format.EarlyCanaries;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.result.Omission;
@@ -20,13 +21,30 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Converts a {@link CampaignRun} to a line of {@code campaign.jsonl}, and back. Stateless. */
 final class CampaignLines {
+    /**
+     * What a line holds.
+     *
+     * @param canary what is no run, but is kept: see {@link EarlyCanaries}
+     */
+    record Entry(Optional<CampaignRun> run, Optional<CampaignLine> canary) {}
+
     static final StoredFormat<CampaignRun> FORMAT = CampaignLine.FORMAT.as(CampaignLines::read, CampaignLines::stored);
+
+    /** Reads every line, also those of early canaries. */
+    static final StoredFormat<Entry> ENTRIES = CampaignLine.FORMAT.as(
+            line -> line.purpose() instanceof CampaignLine.Canary
+                    ? new Entry(
+                            EarlyCanaries.remainder(line).map(CampaignLines::read),
+                            Optional.of(EarlyCanaries.expected(line)))
+                    : new Entry(Optional.of(read(line)), Optional.empty()),
+            entry -> entry.canary().orElseGet(() -> stored(entry.run().orElseThrow())));
 
     /**
      * The prefixes of the keys under {@code metrics} that count the checked cases of an item of the scope. Its id

@@ -87,7 +87,7 @@ public record CampaignRun(
     public TestTarget tested() {
         RunRequest.Tested parts = request.tested();
         return parts == null
-                ? EarlyTargets.read(target(), request.test().find(TestKey.SYSTEM), exploration(), canary())
+                ? EarlyTargets.read(target(), request.test().find(TestKey.SYSTEM), exploration())
                 : new TestTarget(target(), parts.system(), parts.software(), parts.inLockStep());
     }
 
@@ -280,11 +280,6 @@ public record CampaignRun(
         return Duration.ofMillis(execution.milliseconds());
     }
 
-    /** Returns whether this is a canary: a run with a seeded bug, which verifies that the campaign can detect bugs. */
-    public boolean canary() {
-        return purpose instanceof Purpose.Canary;
-    }
-
     /** Returns whether this is a run of {@code schism explore}. */
     public boolean exploration() {
         return isExploration(workload(), request.faults());
@@ -325,26 +320,9 @@ public record CampaignRun(
         return CampaignMetrics.accepted(this).contains(id);
     }
 
-    /**
-     * Returns whether this is a canary with a consistency anomaly. A crash or a stall says nothing about the checkers.
-     */
-    public boolean detectedCanary() {
-        return canary()
-                && verdict() == Verdict.INVALID
-                && failures().stream()
-                        .anyMatch(failure -> failure.systemFailure().isEmpty());
-    }
-
-    /** Returns the failures that count against the campaign. Of a canary, only system failures do. */
-    public List<Failure> unexpectedFailures() {
-        return failures().stream()
-                .filter(failure -> !canary() || failure.systemFailure().isPresent())
-                .toList();
-    }
-
-    /** Returns whether the run has a failure or exceeded a limit, apart from the expected anomalies of a canary. */
+    /** Returns whether the run has a failure or exceeded a limit. */
     public boolean hasFailure() {
-        return !unexpectedFailures().isEmpty();
+        return !failures().isEmpty();
     }
 
     /** Returns whether part of the run was not tested or could not be decided, whatever its other results. */
@@ -357,35 +335,17 @@ public record CampaignRun(
         return result.assessment().incompleteReason().orElse("");
     }
 
-    /** Returns the {@link Fingerprint}s of the run's failures, without the expected anomalies of a canary. */
+    /** Returns the {@link Fingerprint}s of the run's failures. */
     public List<String> fingerprints() {
-        return unexpectedFailures().stream()
+        return failures().stream()
                 .map(failure -> Fingerprint.of(target(), failure))
                 .distinct()
                 .toList();
     }
 
-    /**
-     * Returns the verdict's id, or {@code failed} if there is none. A canary is expected to be invalid, so it reports
-     * {@code found} or {@code missed}.
-     */
+    /** Returns the verdict's id, or {@code failed} if there is none. */
     public String status() {
-        if (detectedCanary() && !hasFailure()) {
-            return "found";
-        }
-        if (canary() && verdict() == Verdict.VALID) {
-            return "missed";
-        }
         Verdict verdict = verdict();
         return verdict == null ? FAILED : verdict.id();
-    }
-
-    /** Returns the reason for the verdict or, for a canary, what its result means for the campaign. */
-    public String outcome() {
-        return switch (status()) {
-            case "found" -> "its stale reads were detected, as expected, so this campaign can find bugs";
-            case "missed" -> "no stale read was detected; the canary runs up to four times";
-            default -> result.reason();
-        };
     }
 }

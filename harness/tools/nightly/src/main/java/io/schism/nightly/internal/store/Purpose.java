@@ -4,9 +4,6 @@ import io.schism.results.spi.format.CampaignLine;
 
 /** Why a campaign made a run. A retry has the same purpose as the attempt that it repeats. Immutable. */
 public sealed interface Purpose {
-    /** Runs a seeded bug, to verify that the campaign can detect bugs. */
-    record Canary() implements Purpose {}
-
     /**
      * Replays a regression file on one target.
      *
@@ -25,7 +22,7 @@ public sealed interface Purpose {
     /** Returns the purpose that a file states. */
     static Purpose of(CampaignLine.Purpose stored) {
         return switch (stored) {
-            case CampaignLine.Canary _ -> new Canary();
+            case CampaignLine.Canary _ -> throw new IllegalArgumentException("the line of a canary is no run");
             case CampaignLine.Regression it -> new Regression(it.target(), it.file(), it.sha256());
             case CampaignLine.Planned it -> new Planned(it.number());
         };
@@ -34,7 +31,6 @@ public sealed interface Purpose {
     /** The inverse of {@link #of}. */
     static CampaignLine.Purpose stored(Purpose purpose) {
         return switch (purpose) {
-            case Canary _ -> new CampaignLine.Canary();
             case Regression it -> new CampaignLine.Regression(it.target, it.file, it.sha256);
             case Planned it -> new CampaignLine.Planned(it.number);
         };

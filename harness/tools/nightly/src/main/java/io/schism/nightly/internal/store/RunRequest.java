@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param arguments the command line that repeats the run, starting at the subcommand; untrusted, so never execute it
  * @param plugin the value of {@code --plugin} among those arguments, or an empty string; equally untrusted
  * @param test the test that those arguments describe; equally untrusted
- * @param tested the parts of the target; null for a canary, and in the records of early builds
+ * @param tested the parts of the target; null in the records of early builds
  */
 public record RunRequest(
         String target,

@@ -63,7 +63,7 @@ public final class CampaignFindings {
         runs.stream()
                 .filter(run -> run.exploration() && (!run.inconclusive() || lacksOnlyEvidence(run)))
                 .forEach(run -> episodes.merge(run.target(), CampaignMetrics.sufficiency(run), Double::sum));
-        return sum(runs.stream().filter(run -> !run.canary()).flatMap(run -> talliesOf(run, gate)), episodes);
+        return sum(runs.stream().flatMap(run -> talliesOf(run, gate)), episodes);
     }
 
     /** Returns the findings of a campaign or a shard, with the latest that it has received from the other shards. */

@@ -29,7 +29,6 @@ public record RunReports(Plugins plugins, CampaignDirectory campaign, Consumer<S
     void revise(CampaignRun run, Gate gate) {
         Optional<Path> directory = run.trustedDirectory().map(campaign.path()::resolve);
         if (directory.isEmpty()
-                || run.canary()
                 || !RunLinks.hasAllFiles(campaign.path(), run)
                 || run.failures().stream().allMatch(failure -> wasDecidedByRun(run, failure, gate))) {
             return;

@@ -188,8 +188,7 @@ public final class Triage {
                 presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.KnownInReference());
             } else if (target.unchanged()) {
                 presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.SameBuild());
-            } else if (!run.canary()
-                    && !decision.passes()
+            } else if (!decision.passes()
                     && (!run.rehearsal() || !decision.failure().bug().isEmpty())) {
                 // A rehearsal runs both builds, so it gets no trials. Those of other runs can decide a known bug.
                 presumed = presumed.withComparison(decision.failures(), ReferenceEvidence.Sampled.PENDING);

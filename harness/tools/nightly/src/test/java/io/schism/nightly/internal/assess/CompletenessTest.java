@@ -1,8 +1,6 @@
 package io.schism.nightly.internal.assess;
 
-import static io.schism.nightly.internal.store.SampleRuns.CRASH;
 import static io.schism.nightly.internal.store.SampleRuns.ETCD;
-import static io.schism.nightly.internal.store.SampleRuns.LOST;
 import static io.schism.nightly.internal.store.SampleRuns.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,51 +16,25 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CompletenessTest {
-    private static final CampaignRun CANARY = run(0, "", LOST);
 
     @Test
-    void isValidWithADetectedCanaryAndAConclusiveRun() {
-        Completeness completeness = of(0, run(0, ""), CANARY, run(1, ""));
+    void isValidWithAConclusiveRun() {
+        Completeness completeness = of(0, run(1, ""));
 
         assertThat(completeness.problems()).isEmpty();
         assertThat(completeness.describe()).isEqualTo("0 of 1 run inconclusive (0 % tolerated)");
-        assertThat(completeness.canary()).endsWith("were detected, as expected.");
     }
 
     @Test
     void isUnknownWhenWorkIsMissing() {
-        assertThat(of(100, CANARY).problems()).containsExactly(new Problem(Kind.SHORTFALL, "nothing was tested"));
-        assertThat(new Completeness(Path.of(""), List.of(CANARY, run(1, "")), Optional.of("stopped"), 100).problems())
+        assertThat(of(100).problems()).containsExactly(new Problem(Kind.SHORTFALL, "nothing was tested"));
+        assertThat(new Completeness(Path.of(""), List.of(run(1, "")), false, Optional.of("stopped"), 100).problems())
                 .containsExactly(new Problem(Kind.SHORTFALL, "stopped"));
     }
 
     @Test
-    void needsTheCanaryOfEveryMachine() {
-        assertThat(of(0, run(1, "")).problems()).extracting(Problem::kind).containsExactly(Kind.NO_CANARY);
-        assertThat(of(0).canary()).isEqualTo("No canary has run yet.");
-        assertThat(of(0, CANARY, run(0, "").at("other", ""), run(1, "")).canaryDetected())
-                .isFalse();
-    }
-
-    @Test
-    void aCrashIsNotTheBugOfTheCanary() {
-        assertThat(of(0, run(0, "", CRASH), run(1, "")).problems())
-                .extracting(Problem::kind)
-                .containsExactly(Kind.NO_CANARY);
-        assertThat(of(0, run(0, "", CRASH, LOST)).canaryDetected()).isTrue();
-    }
-
-    @Test
-    void saysWhyTheCanaryWasMissed() {
-        Completeness completeness = of(0, run(0, ""), run(0, "no memory"), run(1, ""));
-
-        assertThat(completeness.describe()).endsWith("may miss bugs (it was unknown: no memory)");
-        assertThat(completeness.canary()).endsWith("were not detected in 2 attempts.");
-    }
-
-    @Test
     void toleratesExactlyTheStatedShare() {
-        CampaignRun[] runs = {CANARY, run(1, ""), run(2, "no memory")};
+        CampaignRun[] runs = {run(1, ""), run(2, "no memory")};
 
         assertThat(of(50, runs).problems()).isEmpty();
         assertThat(of(49, runs).problems())
@@ -74,16 +46,15 @@ class CompletenessTest {
         CampaignRun stalled = run(2, "", new Failure("replay", Anomaly.of("progress-stuck"), "", 1, "Stalled."))
                 .withStarved(failure -> true);
 
-        assertThat(of(100, CANARY, run(1, ""), stalled).problems())
+        assertThat(of(100, run(1, ""), stalled).problems())
                 .extracting(Problem::kind)
                 .containsExactly(Kind.STARVED);
-        assertThat(of(100, CANARY, run(1, ""), stalled, run(2, "")).problems()).isEmpty();
+        assertThat(of(100, run(1, ""), stalled, run(2, "")).problems()).isEmpty();
     }
 
     @Test
     void namesTargetsWithoutAConclusiveRun() {
-        assertThat(of(100, CANARY, run(1, ""), run(2, "no engine").at("docker", ""))
-                        .problems())
+        assertThat(of(100, run(1, ""), run(2, "no engine").at("docker", "")).problems())
                 .containsExactly(new Problem(
                         Kind.INCONCLUSIVE_RUNS,
                         "1 of 2 runs inconclusive (100 % tolerated); no conclusive run on docker"));
@@ -93,7 +64,7 @@ class CompletenessTest {
     void groupsAttemptsByReasonAndCountsThoseThatARetryResolved() {
         CampaignRun first = SampleRuns.obstructed(2, "n1 is down", "recovery");
         CampaignRun retry = SampleRuns.obstructed(2, "n2 and n3 are down", "recovery");
-        Completeness completeness = of(50, CANARY, run(1, "no memory"), run(1, ""), first, retry);
+        Completeness completeness = of(50, run(1, "no memory"), run(1, ""), first, retry);
 
         assertThat(completeness.unknown()).containsExactly(retry);
         assertThat(completeness.describe()).startsWith("1 of 2 runs inconclusive after 2 retries");
@@ -105,6 +76,6 @@ class CompletenessTest {
     }
 
     private static Completeness of(double maxUnknown, CampaignRun... runs) {
-        return new Completeness(Path.of(""), List.of(runs), Optional.empty(), maxUnknown);
+        return new Completeness(Path.of(""), List.of(runs), false, Optional.empty(), maxUnknown);
     }
 }

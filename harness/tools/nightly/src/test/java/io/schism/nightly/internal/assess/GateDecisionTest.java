@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
@@ -43,16 +42,6 @@ class GateDecisionTest {
                                 "not in the baseline",
                                 List.of(LOST),
                                 false));
-        assertThat(gate.decide(run(0, "", LOST))).as("the canary").isEmpty();
-    }
-
-    @Test
-    void appliesTheBaselineToTheCrashOfACanary() {
-        assertThat(gate.decide(run(0, "", LOST, CRASH)))
-                .containsExactly(Finding.of(
-                        "crash-bug", run(0, "").tested(), Status.ACCEPTED, "reported", List.of(CRASH), false));
-        assertThat(Fingerprint.of("canary, etcd, shard-1", CRASH.causedBy("")))
-                .isEqualTo(Fingerprint.of("canary, etcd", CRASH.causedBy("")));
     }
 
     @Test
@@ -86,7 +75,7 @@ class GateDecisionTest {
     @Test
     void failingFastMattersOnlyAtAnAcceptedFailure() {
         assertThat(gate.assess(run(1, "", true, LEASE)).incomplete()).isEqualTo(Judge.STOPPED_AT_ACCEPTED);
-        assertThat(List.of(run(1, "", true, LOST), run(0, "", true, LOST), run(1, "no memory", true, LEASE)))
+        assertThat(List.of(run(1, "", true, LOST), run(1, "no memory", true, LEASE)))
                 .allMatch(run -> gate.assess(run).equals(run));
     }
 

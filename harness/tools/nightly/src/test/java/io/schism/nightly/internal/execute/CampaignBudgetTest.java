@@ -13,7 +13,6 @@ import io.schism.nightly.internal.execute.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.MergedCampaign;
 import io.schism.nightly.internal.store.CampaignDirectory;
-import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
@@ -162,18 +161,6 @@ class CampaignBudgetTest {
         assertThat(report.status()).isEqualTo("invalid");
     }
 
-    @ParameterizedTest
-    @CsvSource({"2, valid", "4, unknown"})
-    void canaryThatKeepsMissingWaitsForTheEnd(int misses, String status) {
-        campaign.missedCanaries = misses;
-
-        assertThat(runHealthy().status()).isEqualTo(status);
-        assertThat(campaign.directory().runs())
-                .extracting(CampaignRun::canary)
-                .startsWith(true, true, false)
-                .endsWith(true);
-    }
-
     @Test
     void summaryAddsUpTheEpisodes() {
         campaign.budget = Duration.ofHours(1);
@@ -196,16 +183,5 @@ class CampaignBudgetTest {
                 .map(call ->
                         call.kind() + " " + call.test().get(TestKey.TIME_LIMIT).toSeconds())
                 .toList();
-    }
-
-    @Test
-    void lateSearchDoesNotCostTheCanaryItsAttempts() {
-        campaign.missedCanaries = 2;
-        campaign.duration = test -> {
-            Duration limit = test.get(TestKey.TIME_LIMIT);
-            return limit.plusSeconds(limit.toMinutes() >= 2 ? 90 : 8);
-        };
-
-        assertThat(runHealthy().status()).isEqualTo("valid");
     }
 }

@@ -10,7 +10,6 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
-import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.Matrix;
@@ -84,7 +83,7 @@ class CampaignIT {
             echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"directory\\": \\"$run\\"}"
             """;
 
-    /** A budget that covers the canary and two runs. */
+    /** A budget that covers two runs. */
     private static final Duration BUDGET = Duration.ofHours(1);
 
     @TempDir
@@ -104,7 +103,7 @@ class CampaignIT {
     }
 
     @Test
-    void isValidWhenAllRunsPassAndCanaryIsDetected() throws IOException {
+    void isValidWhenAllRunsPass() throws IOException {
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).as("%s %s", report.reason(), lines).isEqualTo(Verdict.VALID);
@@ -114,10 +113,6 @@ class CampaignIT {
         assertThat(directory().path().resolve("junit.xml"))
                 .content(StandardCharsets.UTF_8)
                 .contains("failures=\"0\" errors=\"0\"");
-        assertThat(lines)
-                .as("the canary is not reported as a failure")
-                .noneMatch(line -> line.contains("invalid"))
-                .anyMatch(line -> line.contains("its stale reads were detected, as expected"));
     }
 
     @Test
@@ -231,7 +226,7 @@ class CampaignIT {
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
         assertThat(directory().runs()).isEqualTo(before);
-        assertThat(directory().another(2).runs().stream().filter(run -> !run.canary()))
+        assertThat(directory().another(2).runs())
                 .isNotEmpty()
                 .allMatch(run -> run.workload().equals("set"));
     }
@@ -540,30 +535,6 @@ class CampaignIT {
     }
 
     @Test
-    void isUnknownWhenCanaryIsNotDetected() throws IOException {
-        CampaignReport report = campaign(FAKE_SCHISM.formatted("valid", "valid"), 4, 1, 1);
-
-        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).contains("the canary's stale reads were not detected");
-    }
-
-    @Test
-    void takesCanaryFromFirstTarget() throws IOException {
-        Files.writeString(matrix, "targets: [{system: etcd, binary: \"3.6\"}, {system: ratis}]\n");
-        BugCatalog catalog = BugCatalog.of(Plugins.installed());
-
-        assertThat(catalog.canary(Plans.matrix(Plugins.installed(), matrix))
-                        .orElseThrow()
-                        .arguments())
-                .contains("read=serializable")
-                .endsWith("--binary", "3.6");
-        assertThat(catalog.canary(Plans.matrix(Plugins.installed()))
-                        .orElseThrow()
-                        .arguments())
-                .contains("read=stale");
-    }
-
-    @Test
     void continuesAfterRunWithoutVerdict() throws IOException {
         CampaignReport report = campaign("#!/bin/sh\necho 'schism: disk full' >&2; exit 70\n", 4, 1, 1);
 
@@ -576,12 +547,10 @@ class CampaignIT {
     @Test
     void skipsATargetAfterThreeHarnessErrorsAndSaysSo() throws IOException {
         planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 3, 1, 1, MachineCapacity.SINGLE);
-        String brokenExceptForCanary = "case $(cat \"$2\") in *stale*) ;; *) exit 70;; esac\n";
 
-        CampaignReport report =
-                fullCampaign(brokenExceptForCanary + FAKE_SCHISM.formatted("valid", "invalid"), Duration.ofDays(1));
+        CampaignReport report = fullCampaign("exit 70\n", Duration.ofDays(1));
 
-        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 1, 2, 2);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(1, 1, 2, 2);
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).startsWith("repeated harness errors made the campaign skip 1 planned run");
     }
@@ -617,15 +586,14 @@ class CampaignIT {
     }
 
     @Test
-    void passesTheLimitsToEveryRunButTheCanary() throws IOException {
+    void passesTheLimitsToEveryRun() throws IOException {
         Files.writeString(matrix, "max-p99: 2s\n", StandardOpenOption.APPEND);
 
         fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
         assertThat(directory().runs())
-                .hasSize(3)
-                .allMatch(run -> run.canary()
-                        != String.join(" ", run.request().arguments()).contains("--max-p99 2s"));
+                .hasSize(2)
+                .allMatch(run -> String.join(" ", run.request().arguments()).contains("--max-p99 2s"));
         assertThat(directory().page())
                 .content(StandardCharsets.UTF_8)
                 .contains("no limit was exceeded", "not selected in nightly.yaml");
@@ -780,9 +748,7 @@ class CampaignIT {
     void shardRunsOnlyItsShareOfThePlan() throws IOException {
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 2, 3);
 
-        assertThat(directory().runs().stream().filter(run -> !run.canary()))
-                .isNotEmpty()
-                .allMatch(run -> Purposes.numberOf(run) % 3 == 2);
+        assertThat(directory().runs()).isNotEmpty().allMatch(run -> Purposes.numberOf(run) % 3 == 2);
     }
 
     @Test
@@ -912,7 +878,7 @@ class CampaignIT {
         return campaign.run();
     }
 
-    /** Runs a campaign and stops it after the given number of runs, including canaries. */
+    /** Runs a campaign and stops it after the given number of runs. */
     private CampaignReport campaign(String program, int runs, int shard, int shards) throws IOException {
         return campaign(program, runs, shard, shards, line -> {});
     }

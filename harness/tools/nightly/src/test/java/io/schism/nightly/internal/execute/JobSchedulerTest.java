@@ -77,7 +77,7 @@ class JobSchedulerTest {
     }
 
     private List<CampaignRun> recorded() {
-        return campaign.directory().runs().stream().filter(run -> !run.canary()).toList();
+        return campaign.directory().runs();
     }
 
     @Test

@@ -84,7 +84,6 @@ class KilledCampaignIT {
         runCampaign(runs, 2);
 
         assertThat(campaign.runs())
-                .filteredOn(run -> !run.canary())
                 .allMatch(run -> run.verdict() == Verdict.VALID)
                 .map(Purposes::numberOf)
                 .containsExactlyInAnyOrder(1, 2, 3, 4, 5);

@@ -86,7 +86,7 @@ class LostResultIT {
             assertThat(result.exit()).as(result.out() + result.err()).isEqualTo(1);
             assertThat(result.out()).contains("99").doesNotContain("it is not invalid");
             assertThat(CampaignDirectory.named(Path.of(runs), "n").runs())
-                    .flatMap(run -> run.unexpectedFailures())
+                    .flatMap(run -> run.failures())
                     .anyMatch(failure -> failure.checker().equals("linearizable"));
         } finally {
             assertThat(succeeds("umount", runs)).isTrue();

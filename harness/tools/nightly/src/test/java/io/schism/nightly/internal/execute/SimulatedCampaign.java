@@ -70,7 +70,7 @@ public final class SimulatedCampaign {
     private static final Plugins PLUGINS = Plugins.installed();
     private static final String REFERENCE = "/old/etcd";
 
-    /** The kinds of run, apart from the canary. */
+    /** The kinds of run. */
     public enum Kind {
         PLANNED,
         SEARCH,
@@ -110,7 +110,6 @@ public final class SimulatedCampaign {
     Map<String, String> leftOut = Map.of();
     Map<String, Omission.Cause> causes = Map.of();
     public boolean explores;
-    int missedCanaries;
     Optional<Upgrade> upgrade = Optional.empty();
     boolean keepsSettings;
     MachineCapacity capacity = MachineCapacity.SINGLE;
@@ -201,13 +200,6 @@ public final class SimulatedCampaign {
         @Override
         public ProcessOutcome run(List<String> arguments, TestSpec test) {
             clock.addAndGet(duration.apply(test).toNanos());
-            if (!test.has(TestKey.TARGET_NAME) && !base.endsWith("trials")) {
-                return store(
-                        test,
-                        missedCanaries-- > 0
-                                ? List.of()
-                                : List.of(new Failure("replay", Anomaly.STALE_READ, "", 1, "The canary.")));
-            }
             Kind kind = switch (arguments.get(0)) {
                 case CampaignRun.REPLAY -> Kind.REGRESSION;
                 case CampaignRun.EXPLORE -> Kind.SEARCH;

@@ -441,9 +441,6 @@ class RehearsalTest {
     /** Adds runs to the campaign, and reports on it from the stored files alone, as a merge does. */
     private CampaignReport report(CampaignTarget target, CampaignRun... added) {
         CampaignTarget.write(List.of(target), campaign());
-        if (campaign().runs().isEmpty()) {
-            campaign().add(SampleRuns.run(0, "", SampleRuns.LOST));
-        }
         Stream.of(added).forEach(campaign()::add);
         CampaignDirectory stored = campaign();
         Matrix matrix = Plans.matrix(PLUGINS);

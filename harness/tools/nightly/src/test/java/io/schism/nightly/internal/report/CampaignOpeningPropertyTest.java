@@ -84,7 +84,6 @@ class CampaignOpeningPropertyTest {
 
     private static CampaignReport generate(Random random, Path store) {
         CampaignDirectory campaign = CampaignDirectory.named(store, "2026-12-17");
-        campaign.add(SampleRuns.run(0, "", SampleRuns.LOST));
         for (int number = 1 + random.nextInt(3); number > 0; number--) {
             String text = "text " + HOSTILE.get(random.nextInt(HOSTILE.size())) + " " + number;
             Anomaly anomaly = random.nextBoolean() ? Anomaly.LOST_WRITE : Anomaly.STALE_READ;

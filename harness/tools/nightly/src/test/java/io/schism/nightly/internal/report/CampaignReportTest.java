@@ -47,9 +47,8 @@ class CampaignReportTest {
     private int number;
 
     @BeforeEach
-    void canary() {
+    void createCampaign() {
         campaign = CampaignDirectory.named(runs, LocalDate.of(2026, 12, 17).toString());
-        add(campaign, 0, "register", Verdict.INVALID, "set: lost", List.of());
     }
 
     @Test
@@ -327,29 +326,6 @@ class CampaignReportTest {
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).isEqualTo("the campaign was interrupted; no failures in 1 run");
         assertThat(CampaignJunit.of(report)).contains("errors=\"1\"", "campaign completed");
-    }
-
-    @Test
-    void theCanaryDoesNotLookLikeAFailure() {
-        add("register", Verdict.VALID, "", "kill@one");
-
-        assertThat(report().html())
-                .contains("<span class=\"chip valid\">found</span>")
-                .contains("its stale reads were detected, as expected")
-                .doesNotContain("chip invalid");
-    }
-
-    @Test
-    void aCrashOfTheCanaryFailsTheCampaign() {
-        add("register", Verdict.VALID, "", "kill@one");
-        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
-
-        campaign.add(SampleRuns.run(0, "", SampleRuns.CRASH.causedBy(""), SampleRuns.LOST));
-
-        assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report().assessed().kinds()).hasSize(1);
-        assertThat(report().assessed().toShrink()).isEmpty();
-        assertThat(CampaignJunit.of(report())).contains("failures=\"1\"");
     }
 
     @Test

@@ -411,7 +411,6 @@ class GateTest {
 
     private void start(LocalDate day) {
         campaign = CampaignDirectory.named(runs, day.toString());
-        add(0, "", LOST);
     }
 
     private void accept(String id, String until) {

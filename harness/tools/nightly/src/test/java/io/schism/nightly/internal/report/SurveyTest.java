@@ -59,7 +59,6 @@ class SurveyTest {
     @BeforeEach
     void startNight() {
         campaign = CampaignDirectory.named(runs, TODAY.plusDays(nights++).toString());
-        campaign.add(SampleRuns.run(0, "", SampleRuns.LOST));
     }
 
     @Test

@@ -51,8 +51,8 @@ class MergedCampaignTest {
 
     @Test
     void mergesRunsAndReportsOfAllShards() throws IOException {
-        Path one = shard("one", Verdict.INVALID, run(1, "runs/register/a", Verdict.VALID));
-        Path two = shard("two", Verdict.INVALID, run(2, "runs/set/b", Verdict.VALID));
+        Path one = shard("one", run(1, "runs/register/a", Verdict.VALID));
+        Path two = shard("two", run(2, "runs/set/b", Verdict.VALID));
         Files.createDirectories(two.resolve("runs/set/b"));
         Files.writeString(two.resolve("runs/set/b/report.html"), "of b");
 
@@ -68,7 +68,7 @@ class MergedCampaignTest {
 
     @Test
     void copiesNeitherDataNorKeys() throws IOException {
-        Path shard = shard("one", Verdict.INVALID, run(1, "runs/set/a", Verdict.VALID));
+        Path shard = shard("one", run(1, "runs/set/a", Verdict.VALID));
         for (String name : List.of("nodes/n1/output.log", "data/n1/node.conf", "tls/ca-key.pem", "auth/jwt.key")) {
             Path file = shard.resolve("runs/set/a").resolve(name);
             Files.createDirectories(file.resolveSibling(""));
@@ -82,19 +82,9 @@ class MergedCampaignTest {
     }
 
     @Test
-    void isUnknownWhenShardMissedItsCanary() {
-        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
-        Path two = shard("two", Verdict.VALID, run(2, "", Verdict.VALID));
-
-        assertThat(MergedCampaign.of(Plugins.installed(), List.of(one, two), merged())
-                        .verdict())
-                .isEqualTo(Verdict.UNKNOWN);
-    }
-
-    @Test
     void isUnknownWhenShardIsMissing() {
-        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
-        Path three = shard("three", Verdict.INVALID, run(3, "", Verdict.VALID));
+        Path one = shard("one", run(1, "", Verdict.VALID));
+        Path three = shard("three", run(3, "", Verdict.VALID));
         new CampaignShard(1, 3, 0, "", false, "abc", false).write(CampaignDirectory.at(one));
         new CampaignShard(3, 3, 0, "", false, "abc", false).write(CampaignDirectory.at(three));
 
@@ -106,8 +96,8 @@ class MergedCampaignTest {
 
     @Test
     void rejectsFinishedShardThatHasLostItsRuns() throws IOException {
-        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
-        Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.INVALID));
+        Path one = shard("one", run(1, "", Verdict.VALID));
+        Path two = shard("two", run(2, "", Verdict.INVALID));
         new CampaignShard(1, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(one));
         new CampaignShard(2, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(two));
         Files.delete(two.resolve("campaign.jsonl"));
@@ -118,8 +108,8 @@ class MergedCampaignTest {
 
     @Test
     void isUnknownWhenShardWasStopped() {
-        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
-        Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
+        Path one = shard("one", run(1, "", Verdict.VALID));
+        Path two = shard("two", run(2, "", Verdict.VALID));
         new CampaignShard(1, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(one));
         new CampaignShard(2, 2, 0, "the campaign was stopped", false, "abc", false).write(CampaignDirectory.at(two));
 
@@ -131,8 +121,8 @@ class MergedCampaignTest {
 
     @Test
     void rejectsShardsOfDifferentPlans() {
-        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
-        Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
+        Path one = shard("one", run(1, "", Verdict.VALID));
+        Path two = shard("two", run(2, "", Verdict.VALID));
         new CampaignShard(1, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(one));
         new CampaignShard(2, 2, 0, "", false, "def", false).write(CampaignDirectory.at(two));
 
@@ -143,8 +133,8 @@ class MergedCampaignTest {
 
     @Test
     void rejectsShardsWithDifferentMatrices() {
-        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
-        Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
+        Path one = shard("one", run(1, "", Verdict.VALID));
+        Path two = shard("two", run(2, "", Verdict.VALID));
         CampaignDirectory.at(two).write("nightly.yaml", "workloads: [register]\n");
         CampaignShard.read(two).orElseThrow().write(CampaignDirectory.at(two));
 
@@ -155,7 +145,7 @@ class MergedCampaignTest {
 
     @Test
     void dropsPathsOutsideCampaignDirectory() {
-        Path one = shard("one", Verdict.INVALID, run(1, "runs/../../../etc", Verdict.VALID));
+        Path one = shard("one", run(1, "runs/../../../etc", Verdict.VALID));
 
         MergedCampaign.of(Plugins.installed(), List.of(one), merged());
 
@@ -166,7 +156,7 @@ class MergedCampaignTest {
     void prunesOnlyRunsInsideShard() throws IOException {
         Path outside =
                 Files.writeString(StoredRuns.concluded(root.resolve("other")).resolve("history.jsonl"), "x");
-        Path one = shard("one", Verdict.INVALID, run(1, "runs/../../other", Verdict.VALID));
+        Path one = shard("one", run(1, "runs/../../other", Verdict.VALID));
         CampaignDirectory.at(one).add(run(2, "runs/set/a", Verdict.VALID));
         Path inside = Files.writeString(
                 StoredRuns.concluded(one.resolve("runs/set/a")).resolve("history.jsonl"), "x");
@@ -180,7 +170,7 @@ class MergedCampaignTest {
 
     @Test
     void rejectsDuplicateShard() {
-        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
+        Path one = shard("one", run(1, "", Verdict.VALID));
 
         assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one, one), merged()))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -189,8 +179,8 @@ class MergedCampaignTest {
 
     @Test
     void mergesAgainButNeverOverwritesAnotherCampaign() {
-        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
-        Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
+        Path one = shard("one", run(1, "", Verdict.VALID));
+        Path two = shard("two", run(2, "", Verdict.VALID));
         MergedCampaign.of(Plugins.installed(), List.of(one), merged());
 
         assertThat(MergedCampaign.of(Plugins.installed(), List.of(one, two), merged())
@@ -206,8 +196,8 @@ class MergedCampaignTest {
 
     @Test
     void keepsWhatTheDestinationHoldsAndWhatWasAddedSinceTheLastMerge() throws IOException {
-        Path one = shard("one", Verdict.INVALID, run(1, "runs/set/a", Verdict.VALID));
-        Path two = shard("two", Verdict.INVALID, run(2, "runs/set/b", Verdict.VALID));
+        Path one = shard("one", run(1, "runs/set/a", Verdict.VALID));
+        Path two = shard("two", run(2, "runs/set/b", Verdict.VALID));
         Path ofShard = StoredRuns.concluded(two.resolve("runs/set/b"));
         StoredRuns.write(ofShard.resolve("report.html"), "of the shard");
         StoredRuns.write(ofShard.resolve("shrunk/reproducer-1.yaml"), "long");
@@ -230,7 +220,7 @@ class MergedCampaignTest {
 
     @Test
     void refusesToOverwriteAFileInADestinationThatIsNoCampaign() throws IOException {
-        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
+        Path one = shard("one", run(1, "", Verdict.VALID));
         Path summary = StoredRuns.write(merged().path().resolve("summary.md"), "mine");
 
         assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one), merged()))
@@ -243,10 +233,9 @@ class MergedCampaignTest {
                 root.resolve("whole"), LocalDate.of(2026, 12, 17).toString());
     }
 
-    private Path shard(String name, Verdict canary, CampaignRun run) {
+    private Path shard(String name, CampaignRun run) {
         Path path = root.resolve(name);
         CampaignDirectory campaign = CampaignDirectory.at(path);
-        campaign.add(run(0, "", canary));
         campaign.add(run);
         CampaignTarget.write(List.of(RATIS), campaign);
         new CampaignShard(1, 1, 0, "", false, "abc", false).write(campaign);
@@ -257,7 +246,7 @@ class MergedCampaignTest {
         return new CampaignRun(
                 Purposes.of(number),
                 new RunRequest(
-                        number == 0 ? "canary" : RATIS.name(),
+                        RATIS.name(),
                         "register",
                         List.of("kill@one"),
                         List.of("test", "--seed", Integer.toString(number)),

@@ -1,12 +1,11 @@
 package io.schism.nightly.internal.store;
 
-/** A shorthand for scripted campaigns: 0 is the canary, -1 a regression file, and any other number a planned run. */
+/** A shorthand for scripted campaigns: -1 is a regression file, and any other number a planned run. */
 public final class Purposes {
     private Purposes() {}
 
     public static Purpose of(int number) {
         return switch (number) {
-            case 0 -> new Purpose.Canary();
             case -1 -> new Purpose.Regression(SampleRuns.ETCD, "a.yaml", "");
             default -> new Purpose.Planned(number);
         };
@@ -16,6 +15,6 @@ public final class Purposes {
         if (run.purpose() instanceof Purpose.Planned planned) {
             return planned.number();
         }
-        return run.canary() ? 0 : -1;
+        return -1;
     }
 }
