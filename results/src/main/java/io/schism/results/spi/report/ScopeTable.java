@@ -59,6 +59,7 @@ public record ScopeTable(List<Row> rows, String hint) {
         return switch (kind) {
             case CHECK -> "kind of check";
             case WORK -> "work";
+            case INCIDENT -> "incident";
             case WORKLOAD -> "workload";
             case FAULT -> "fault";
             case GUARANTEE -> "guarantee";

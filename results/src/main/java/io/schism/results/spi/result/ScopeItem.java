@@ -24,6 +24,8 @@ public record ScopeItem(
     public enum Kind {
         /** A {@link CheckKind}, by its id. */
         CHECK,
+        /** An ordinary incident of a campaign, by its id. */
+        INCIDENT,
         /** An amount of work, by its plural noun, such as {@code episodes}. */
         WORK,
         WORKLOAD,

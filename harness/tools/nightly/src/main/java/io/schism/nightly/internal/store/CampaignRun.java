@@ -5,6 +5,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nemesis.spi.run.Incident;
 import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nightly.internal.format.EarlyTargets;
 import io.schism.nightly.internal.store.Explanation.Doubts;
@@ -288,6 +289,11 @@ public record CampaignRun(
     /** Returns whether this run has started on the older build of its target, to change to the newer one. */
     public boolean rehearsal() {
         return Rehearsal.among(request.faults()).isPresent();
+    }
+
+    /** Returns whether this is the run of the ordinary {@link Incident}s on its target. */
+    public boolean incidents() {
+        return request.faults().contains(Incident.ID);
     }
 
     /** Returns whether this is a search, or the replay of a schedule. */
