@@ -7,17 +7,24 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.SearchPath;
+import io.schism.core.spi.options.OwnSettings;
+import io.schism.core.spi.options.OwnSettings.Setting;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.StandInImages;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.linux.Requires;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -107,6 +114,28 @@ class ComposeIT {
         assertThat(run().resolve("run.json"))
                 .content(StandardCharsets.UTF_8)
                 .containsPattern("\"election-timeout\" *: \"1500ms\"");
+    }
+
+    @Test
+    void etcdIsValidUnderPowerFailureWithoutTheVariableThatTurnsFsyncOff() throws Exception {
+        String variables = "ETCD_UNSAFE_NO_FSYNC=true\n";
+        Path included = Files.writeString(directory.resolve("etcd.env"), variables);
+        Path file = Files.writeString(
+                directory.resolve("compose.yaml"),
+                Files.readString(ETCD)
+                        .replaceAll("(?m)^( *)command: etcd", "$1env_file: etcd.env\n$0")
+                        .replaceAll("\\$\\{ETCD_IMAGE[^}]*}", StandInImages.of("etcd")));
+        TestSpec target = TestSpec.EMPTY.with(TestKey.SYSTEM, "etcd").with(TestKey.COMPOSE, file.toString());
+        OwnSettings own = OwnSettings.of(target, new RunOptions().with(target).composeOrigins(), Plugins.installed());
+        assertThat(own.all())
+                .contains(new Setting("variable:ETCD_UNSAFE_NO_FSYNC", "ETCD_UNSAFE_NO_FSYNC=true", "etcd.env"));
+        List<String> options = new ArrayList<>(List.of("--faults=power@all", "--time-limit=10s", "--protocol=enforce"));
+        options.addAll(own.without(TestSpec.EMPTY, Set.copyOf(own.all())).arguments());
+
+        ForkedJvm.Result result = etcd(Engine.LOCAL, file, options.toArray(String[]::new));
+
+        assertThat(result.exit()).as(result.output()).isZero();
+        assertThat(included).hasContent(variables);
     }
 
     /** With disks, the same nodes are invalid; see {@link #etcdIsInvalidWithoutFsync}. */

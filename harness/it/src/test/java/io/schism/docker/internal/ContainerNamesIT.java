@@ -59,7 +59,13 @@ class ContainerNamesIT {
         Path file = Files.writeString(directory.resolve("compose.yaml"), FILE.formatted(StandInImages.of("etcd")));
         // As etcd, these separate servers would be refused.
         Compose compose = ComposeProject.resolve(
-                file, List.of("a", "b"), Plugins.installed().system("etcd-api"), Optional.empty(), Map.of(), List.of());
+                file,
+                List.of("a", "b"),
+                Plugins.installed().system("etcd-api"),
+                Optional.empty(),
+                Map.of(),
+                List.of(),
+                List.of());
         Database etcd = Plugins.installed().system("etcd").create();
         cluster = (AttachedEnvironment) compose.instance()
                 .createEnvironment(new EnvironmentRequest(

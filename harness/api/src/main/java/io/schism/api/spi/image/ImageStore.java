@@ -2,6 +2,8 @@ package io.schism.api.spi.image;
 
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.system.ComposeSettings.ServerOption;
+import io.schism.api.spi.system.ConfigurationImport.Assignment;
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Packaging;
 import io.schism.checkers.UsageException;
@@ -34,6 +36,8 @@ public interface ImageStore {
          * @param helperImage the value of {@code --helper-image}
          * @param variables variables for the interpolation of the file, which override those of the environment
          * @param options what the nodes get in place of the file's own options
+         * @param without the {@linkplain NodeOptions#id ids} of the file's options that the nodes do not get; the trial
+         *     start has them all
          * @throws UsageException if the file is invalid or ambiguous, or its nodes are unsafe
          * @throws io.schism.api.environment.EnvironmentException if Compose or the engine is unavailable, or the nodes
          *     do not start
@@ -44,7 +48,11 @@ public interface ImageStore {
                 DatabaseProvider system,
                 Optional<String> helperImage,
                 Map<String, String> variables,
-                List<ServerOption> options);
+                List<ServerOption> options,
+                List<String> without);
+
+        /** Returns the options that the nodes of a Compose file can run without. Starts nothing. */
+        NodeOptions nodeOptions(Compose compose, DatabaseProvider system);
 
         /**
          * Returns a Compose file as JSON, with its variables and includes resolved. Starts nothing. The text can hold
@@ -58,6 +66,18 @@ public interface ImageStore {
         /** Returns what an image sets for its containers; empty if the engine lacks it. Pulls nothing. */
         default Optional<Defaults> defaults(String image) {
             return Optional.empty();
+        }
+    }
+
+    /**
+     * Variables and flags that all nodes of a Compose file share.
+     *
+     * @param files the Compose file, and the others in which they may stand
+     */
+    record NodeOptions(List<Assignment> all, List<Path> files) {
+        /** Returns the name of an option in a test's key {@code without}. */
+        public static String id(Assignment option) {
+            return (option.syntax() == Syntax.FLAG ? "flag:" : "variable:") + option.name();
         }
     }
 

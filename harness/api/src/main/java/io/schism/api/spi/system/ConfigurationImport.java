@@ -41,16 +41,26 @@ public interface ConfigurationImport {
     record Server(List<Assignment> keys, Reader reader, DeploymentProfile deployment) {}
 
     /**
+     * A key that has become a setting.
+     *
+     * @param part the word that it has added to the setting's value; empty if it is the whole value
+     * @param otherwise the value that the setting has without the key; empty for the default
+     */
+    record Source(Assignment key, String setting, String part, String otherwise) {}
+
+    /**
      * What became of a configuration.
      *
      * @param settings the settings that replace or add to the user's; they hold no secret, file or host of the server
      * @param taken the keys that apply as written, each with its value
+     * @param sources the settings that those keys have become
      * @param replaced the names of the keys for which Schism has an equivalent, by that equivalent
      * @param dropped the names of the other keys, by the reason
      */
     record Imported(
             Map<String, String> settings,
             List<String> taken,
+            List<Source> sources,
             Map<String, List<String>> replaced,
             Map<String, List<String>> dropped) {}
 

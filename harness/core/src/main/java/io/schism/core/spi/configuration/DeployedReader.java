@@ -68,7 +68,8 @@ final class DeployedReader {
                 servers.stream().map(server -> server.container).toList(),
                 Optional.of(withDefaults(servers.get(0).image)).filter(image -> !image.isEmpty()),
                 ConfigurationReader.size(members, deployment),
-                List.copyOf(unread)));
+                List.copyOf(unread),
+                files.all()));
     }
 
     private ConfigurationReader reader(String text) {

@@ -6,7 +6,10 @@ import io.schism.api.spi.storage.Medium;
 import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.storage.Storage;
 import io.schism.api.spi.system.ConfigurationImport;
+import io.schism.api.spi.system.ConfigurationImport.Assignment;
 import io.schism.api.spi.system.ConfigurationImport.Imported;
+import io.schism.api.spi.system.ConfigurationImport.Source;
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.timeouts.TimeoutModel;
@@ -71,14 +74,15 @@ public final class FromFile {
      * A test without the key {@code from}.
      *
      * @param dropped the file's settings that it does not test
+     * @param origins where the settings stand that it has taken
      */
-    public record Resolved(TestSpec test, List<ScopeItem> dropped) {}
+    public record Resolved(TestSpec test, List<ScopeItem> dropped, List<SettingOrigin> origins) {}
 
     /** Like {@link #resolve(TestSpec, Plugins, Consumer)}, with what belongs in the scope of a run. */
     public static Resolved read(TestSpec test, Plugins plugins, Consumer<String> progress) {
         return test.has(TestKey.FROM)
                 ? new FromFile(test, plugins, progress, false).resolve()
-                : new Resolved(test, List.of());
+                : new Resolved(test, List.of(), List.of());
     }
 
     /** Like {@link #resolve(TestSpec, Plugins, Consumer)}, for lock-step, which has neither images nor TLS. */
@@ -109,7 +113,7 @@ public final class FromFile {
                 found.deployed.servers().stream()
                         .limit(1)
                         .flatMap(server -> server.keys().stream())
-                        .filter(key -> key.syntax() == ConfigurationImport.Syntax.FLAG
+                        .filter(key -> key.syntax() == Syntax.FLAG
                                 && Secrets.seal(key.name(), key.value()).equals(key.value()))
                         .map(key -> "--" + key.name() + (key.value().isEmpty() ? "" : "=" + key.value()))
                         .toList());
@@ -234,12 +238,16 @@ public final class FromFile {
                 .map(name -> ScopeItem.leftOut(
                         ScopeItem.Kind.DATA, name, Omission.Cause.TARGET, "dropped from " + file.getFileName()))
                 .toList();
+        SettingFiles files = new SettingFiles(found.deployed.files());
+        List<SettingOrigin> origins = imported.sources().stream()
+                .map(it -> files.origin(it.key(), TestSpec.SETTING + it.setting(), it.part(), it.otherwise()))
+                .toList();
         if (resolved.has(TestKey.AGAINST) && lockStep) {
             Map<String, String> both = new LinkedHashMap<>(imported.settings());
             both.putAll(test.get(TestKey.SET_BOTH));
-            return new Resolved(resolved.with(TestKey.SET_BOTH, both), gaps);
+            return new Resolved(resolved.with(TestKey.SET_BOTH, both), gaps, origins);
         }
-        return new Resolved(resolved.withSettings(imported.settings()), gaps);
+        return new Resolved(resolved.withSettings(imported.settings()), gaps, origins);
     }
 
     private Optional<String> obstacleToImage() {
@@ -274,12 +282,12 @@ public final class FromFile {
                 .flatMap(server -> server.keys().stream())
                 .filter(key -> !deployed.servers().get(0).keys().contains(key))
                 .filter(importer::isSetting)
-                .map(ConfigurationImport.Assignment::name)
+                .map(Assignment::name)
                 .distinct()
                 .toList();
         Map<String, List<String>> dropped = new LinkedHashMap<>(first.dropped());
         dropped.put("other members' values; all get the first's", differing);
-        return new Imported(first.settings(), first.taken(), first.replaced(), dropped);
+        return new Imported(first.settings(), first.taken(), first.sources(), first.replaced(), dropped);
     }
 
     /**
@@ -341,10 +349,19 @@ public final class FromFile {
         implied.keySet().removeAll(test.get(TestKey.SET).keySet());
         settings.keySet().removeAll(test.get(TestKey.SET).keySet());
         List<String> taken = settings.entrySet().stream().map(Object::toString).toList();
+        List<Source> sources = read.otherKeys().entrySet().stream()
+                .map(key -> new Assignment(key.getKey(), key.getValue(), Syntax.KEY, true))
+                .flatMap(key -> model
+                        .settingFor(key.name())
+                        .filter(settings::containsKey)
+                        .map(name -> new Source(key, name, "", ""))
+                        .stream())
+                .toList();
         settings.putAll(implied);
         return new Imported(
                 settings,
                 taken,
+                sources,
                 implied.isEmpty()
                         ? Map.of()
                         : Map.of("as tune --check tests them: " + implied, List.of("the timeouts")),

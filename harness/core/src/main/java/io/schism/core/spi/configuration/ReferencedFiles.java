@@ -4,15 +4,27 @@ import io.schism.base.spi.text.TextFiles;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Reads the files that a configuration refers to, such as a unit's {@code EnvironmentFile}.
- *
- * @param origin the configuration
- */
-record ReferencedFiles(Path origin) {
+/** Reads the files that a configuration refers to, such as a unit's {@code EnvironmentFile}. Not thread-safe. */
+final class ReferencedFiles {
+    private final Path origin;
+    private final Set<Path> opened = new LinkedHashSet<>();
+
+    /** Takes the configuration. */
+    ReferencedFiles(Path origin) {
+        this.origin = origin;
+        opened.add(origin);
+    }
+
+    /** Returns the configuration, and the files that have been read. */
+    List<Path> all() {
+        return List.copyOf(opened);
+    }
 
     /**
      * Returns the text of a file at its relative path, or else beside the configuration. An absolute path counts only
@@ -29,7 +41,10 @@ record ReferencedFiles(Path origin) {
                     .map(self::resolveSibling)
                     .filter(file -> Files.isRegularFile(file) && !file.equals(self))
                     .findFirst()
-                    .map(TextFiles::read);
+                    .map(file -> {
+                        opened.add(file);
+                        return TextFiles.read(file);
+                    });
         } catch (InvalidPathException noFile) {
             return Optional.empty();
         }

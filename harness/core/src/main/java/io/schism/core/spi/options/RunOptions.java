@@ -5,6 +5,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Containers;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.image.ImageStore;
+import io.schism.api.spi.image.ImageStore.NodeOptions;
 import io.schism.api.spi.storage.Storage;
 import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.TrialSettings;
@@ -17,6 +18,8 @@ import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.spi.configuration.FromFile;
+import io.schism.core.spi.configuration.SettingFiles;
+import io.schism.core.spi.configuration.SettingOrigin;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.FaultPlan;
@@ -128,13 +131,28 @@ public final class RunOptions {
                 system instanceof TrialSettings early ? early.forTrial(given) : system,
                 test.find(TestKey.HELPER_IMAGE),
                 composeVariables(system),
-                system instanceof ComposeSettings settings ? settings.serverOptions(explicit) : List.of());
+                system instanceof ComposeSettings settings ? settings.serverOptions(explicit) : List.of(),
+                test.get(TestKey.WITHOUT));
         int nodes = test.find(TestKey.NODES).orElse(compose.nodes());
         if (nodes != compose.nodes()) {
             throw new UsageException(
                     "--nodes (" + nodes + ") differs from the " + compose.nodes() + " in " + file + "; omit it");
         }
         return Optional.of(compose);
+    }
+
+    /** Returns the options of the test's Compose file that a trial can do without. This may need a trial start. */
+    public List<SettingOrigin> composeOrigins() {
+        Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
+        Optional<Compose> compose = build().compose();
+        if (compose.isEmpty() || !(selectedEnvironment(registry) instanceof ImageStore.Provider reader)) {
+            return List.of();
+        }
+        NodeOptions options = reader.nodeOptions(compose.get(), selectedSystem(registry));
+        SettingFiles files = new SettingFiles(options.files());
+        return options.all().stream()
+                .map(option -> files.origin(option, NodeOptions.id(option), "", ""))
+                .toList();
     }
 
     /** Includes the defaults, so that the nodes have the settings that the system reports. */

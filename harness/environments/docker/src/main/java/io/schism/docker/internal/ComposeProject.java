@@ -6,6 +6,7 @@ import com.github.dockerjava.api.model.Network;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
+import io.schism.api.spi.image.ImageStore.NodeOptions;
 import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.system.ComposeServers;
 import io.schism.api.spi.system.ComposeSettings.ServerOption;
@@ -76,7 +77,8 @@ final class ComposeProject implements UserContainers {
             DatabaseProvider system,
             Optional<String> helperImage,
             Map<String, String> variables,
-            List<ServerOption> options) {
+            List<ServerOption> options,
+            List<String> without) {
         // The first connection loads many classes, for which there is time while Compose reads the file.
         var _ = DaemonThread.start("schism-connect", () -> {
             var _ = DockerEngine.unsupportedReason();
@@ -85,10 +87,12 @@ final class ComposeProject implements UserContainers {
                 read(file, named, system, variables),
                 () -> ComposeNetworks.inUse(DockerEngine.connect().client()));
         ComposeModel model = networks.model();
-        DeclaredNodes declared = DeclaredNodes.of(model, named, system, options);
+        List<String> declared = DeclaredNodes.of(model, named, system, options).named();
+        NodeSelection.Result whole =
+                TrialStart.select(model, declared, system, helperImage).withNotes(networks.notes());
+        Map<String, Integer> ports = whole.ports();
         NodeSelection.Result selection =
-                TrialStart.select(model, declared.named(), system, helperImage).withNotes(networks.notes());
-        Map<String, Integer> ports = selection.ports();
+                whole.withModel(new SharedOptions(whole.model(), ports.keySet(), system).without(without));
         return new Compose(
                 file.toAbsolutePath().normalize(),
                 ports.entrySet().stream()
@@ -101,10 +105,17 @@ final class ComposeProject implements UserContainers {
                         .observation(new Replica(ports.keySet().iterator().next(), 1))
                         .identity()
                         .map(identity -> identity.member().settings())
-                        .orElse(declared.settings()),
+                        .orElseGet(() -> DeclaredNodes.of(selection.model(), declared, system, options)
+                                .settings()),
                 new ComposeIsolation(selection.model()).isolated(Map.of(), "").hashCode(),
                 request -> createEnvironment(
                         request.containers().image().map(selection::withImage).orElse(selection), options, request));
+    }
+
+    /** Implements {@link io.schism.api.spi.image.ImageStore.Provider#nodeOptions}. */
+    static NodeOptions nodeOptions(Compose compose, DatabaseProvider system) {
+        ComposeModel model = read(compose.file(), compose.services(), system, compose.variables());
+        return new SharedOptions(model, model.namedNodes(compose.services()).keySet(), system).list();
     }
 
     /** Reads a file with the profiles that its nodes need. */

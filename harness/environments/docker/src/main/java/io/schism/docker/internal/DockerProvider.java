@@ -48,9 +48,16 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
             DatabaseProvider system,
             Optional<String> helperImage,
             Map<String, String> variables,
-            List<ServerOption> options) {
+            List<ServerOption> options,
+            List<String> without) {
         TestcontainersLibrary.require();
-        return ComposeProject.resolve(file, nodes, system, helperImage, variables, options);
+        return ComposeProject.resolve(file, nodes, system, helperImage, variables, options, without);
+    }
+
+    @Override
+    public ImageStore.NodeOptions nodeOptions(Compose compose, DatabaseProvider system) {
+        TestcontainersLibrary.require();
+        return ComposeProject.nodeOptions(compose, system);
     }
 
     @Override

@@ -62,7 +62,11 @@ final class NodeSelection {
         Result withImage(String image) {
             return image.equals(model.image(ports.keySet().iterator().next()))
                     ? this
-                    : new Result(model.withImage(ports.keySet(), image), ports, needed, jobs, seen, notes);
+                    : withModel(model.withImage(ports.keySet(), image));
+        }
+
+        Result withModel(ComposeModel changed) {
+            return new Result(changed, ports, needed, jobs, seen, notes);
         }
 
         TrialStartResult observation(Replica replica) {

@@ -62,7 +62,13 @@ class DockerProviderTest {
                         () -> engine.run("etcd", List.of()),
                         () -> store.images(line -> {}),
                         () -> store.readCompose(
-                                Path.of("compose.yaml"), List.of(), null, Optional.empty(), Map.of(), List.of()))
+                                Path.of("compose.yaml"),
+                                List.of(),
+                                null,
+                                Optional.empty(),
+                                Map.of(),
+                                List.of(),
+                                List.of()))
                 .forEach(use -> assertThatThrownBy(use)
                         .isInstanceOf(InputException.class)
                         .hasMessage(HINT));

@@ -2,6 +2,8 @@ package io.schism.core.spi.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.core.spi.options.OwnSettings;
+import io.schism.core.spi.options.OwnSettings.Setting;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.etcd.internal.NeedsEtcd;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +44,63 @@ class FromFileIT {
                 .containsEntry("tls", "server")
                 .containsEntry("auth", "on");
         assertThat(test.toString() + printed).doesNotContain("corp-secret");
+    }
+
+    @Test
+    void namesEachSettingAsItIsSpelledInTheFileThatHasIt() throws IOException {
+        Files.writeString(directory.resolve("etcd.env"), """
+                ETCD_NAME=a
+                ETCD_UNSAFE_NO_FSYNC="true"
+                ETCD_CLIENT_CERT_AUTH=true
+                OPTS=--max-wals 3
+                """);
+
+        OwnSettings own = ownSettings(etcd("""
+                [Service]
+                # ETCD_UNSAFE_NO_FSYNC=true and --max-wals 3 have moved.
+                EnvironmentFile=/etc/etcd.env
+                ExecStart=/usr/bin/etcd --enable-pprof --max-snapshots=2 $OPTS
+                """));
+
+        assertThat(own.all())
+                .extracting(setting -> setting.spelling() + " in " + setting.file())
+                .containsExactlyInAnyOrder(
+                        "ETCD_UNSAFE_NO_FSYNC=true in etcd.env",
+                        "--max-wals 3 in etcd.env",
+                        "--enable-pprof in file",
+                        "--max-snapshots=2 in file");
+    }
+
+    @Test
+    void withoutASettingTheTestIsThatOfTheFileWithoutIt() throws IOException {
+        List<String> lines = List.of(
+                "unsafe-no-fsync: true",
+                "heartbeat-interval: 50",
+                "backend-batch-interval: 1.5ms",
+                "warning-apply-duration: 0.125s",
+                "watch-progress-notify-interval: 1.125s");
+        TestSpec written = etcd("name: a\n" + String.join("\n", lines));
+        TestSpec whole = FromFile.resolve(written, Plugins.installed(), printed::add);
+        OwnSettings own = ownSettings(written);
+
+        assertThat(own.all()).extracting(Setting::spelling).containsExactlyElementsOf(lines);
+        for (Setting setting : own.all()) {
+            List<String> rest = lines.stream()
+                    .filter(line -> !line.equals(setting.spelling()))
+                    .toList();
+            TestSpec expected =
+                    FromFile.resolve(etcd("name: a\n" + String.join("\n", rest)), Plugins.installed(), printed::add);
+            assertThat(whole.overriddenBy(own.without(TestSpec.EMPTY, Set.of(setting)))
+                            .get(TestKey.SET))
+                    .isEqualTo(expected.get(TestKey.SET));
+        }
+    }
+
+    private static OwnSettings ownSettings(TestSpec written) {
+        FromFile.Resolved file = FromFile.read(written, Plugins.installed(), line -> {});
+        List<SettingOrigin> origins = new ArrayList<>(file.origins());
+        file.test().get(TestKey.SET).keySet().forEach(name -> origins.add(SettingOrigin.derived(name)));
+        return OwnSettings.of(file.test(), origins, Plugins.installed());
     }
 
     @Test

@@ -4,7 +4,9 @@ import io.schism.api.spi.system.ConfigurationImport.Assignment;
 import io.schism.api.spi.system.ConfigurationImport.Imported;
 import io.schism.api.spi.system.ConfigurationImport.Reader;
 import io.schism.api.spi.system.ConfigurationImport.Server;
+import io.schism.api.spi.system.ConfigurationImport.Source;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.api.spi.system.StructuralSettings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.secret.Secrets;
@@ -44,9 +46,6 @@ public final class EtcdImport {
             Pattern.compile("(.*\\.)?resources\\.limits\\..*|mem_limit|cpus|MemoryMax|MemoryLimit|CPUQuota");
     private static final Pattern LOGGING = Pattern.compile("(enable-)?log(ger|-.*)|debug");
 
-    /** Matches a path, a URL, or a host with a port. */
-    private static final Pattern PLACE = Pattern.compile("[/\\\\]|:\\d|\\d+(\\.\\d+){3}");
-
     private static final Map<String, Parameter<?>> OWN_SETTINGS = Map.of(
             "heartbeat-interval", EtcdSettings.HEARTBEAT,
             "election-timeout", EtcdSettings.ELECTION_TIMEOUT,
@@ -68,6 +67,7 @@ public final class EtcdImport {
 
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final List<String> taken = new ArrayList<>();
+    private final List<Source> sources = new ArrayList<>();
     private final Map<String, List<String>> replaced = new LinkedHashMap<>();
     private final Map<String, List<String>> dropped = new LinkedHashMap<>();
 
@@ -97,7 +97,7 @@ public final class EtcdImport {
                 .filter(name -> new Flag(name, key.value(), key).isMeantForEtcd()
                         && !IDENTITY.matcher(name).matches()
                         && !EtcdSettings.leadsOutside(name)
-                        && !PLACE.matcher(key.value()).find())
+                        && !StructuralSettings.namesPlace(key.value()))
                 .isPresent();
     }
 
@@ -130,7 +130,7 @@ public final class EtcdImport {
         settings.keySet().removeIf(name -> given.containsKey(name) && !name.equals(EtcdSettings.FLAG.name()));
         // A later flag wins.
         Optional.ofNullable(given.get(EtcdSettings.FLAG.name())).ifPresent(this::appendFlags);
-        return new Imported(settings, taken, replaced, dropped);
+        return new Imported(settings, taken, sources, replaced, dropped);
     }
 
     /** Undoes the defaults of Schism that are not those of the deployment. */
@@ -168,7 +168,7 @@ public final class EtcdImport {
                 note(dropped, "the cluster is new", written);
             }
         } else if (EtcdSettings.leadsOutside(name)
-                || PLACE.matcher(flag.value()).find()
+                || StructuralSettings.namesPlace(flag.value())
                 || name.matches("host-whitelist|cors")) {
             note(dropped, "your own hosts and files", written);
         } else if (secret) {
@@ -229,14 +229,16 @@ public final class EtcdImport {
                 default -> flag.value();
             };
             if (own.accepts(value)) {
-                set(own.name(), value, flag.name() + "=" + flag.value());
+                set(own.name(), value, flag.name() + "=" + flag.value(), flag.source());
                 return;
             }
         }
         if (name.equals("feature-gates")) {
             for (String gate : flag.value().split("\\s*,\\s*", -1)) {
                 String[] sides = gate.split("=", 2);
-                pass(sides[0], sides.length == 2 ? sides[1] : "true", "--feature-gates=" + gate);
+                Assignment source =
+                        new Assignment(flag.source().name(), gate, flag.source().syntax(), true);
+                pass(sides[0], sides.length == 2 ? sides[1] : "true", "--feature-gates=" + gate, source);
             }
             return;
         }
@@ -252,27 +254,29 @@ public final class EtcdImport {
         } else if (given.containsKey(EtcdSettings.CORRUPT_CHECK.name()) && name.endsWith("-check-time")) {
             note(dropped, OVERRIDDEN, flag.source().name());
         } else {
-            pass(flag.name(), value, "--" + flag.name() + "=" + value);
+            pass(flag.name(), value, "--" + flag.name() + "=" + value, flag.source());
         }
     }
 
     /** Prefers a native setting, which a replay takes from the stored test without asking. */
-    private void pass(String name, String value, String flag) {
+    private void pass(String name, String value, String flag, Assignment source) {
         if (!EtcdSettings.NATIVE.accepts(value)) {
             appendFlags(flag);
             taken.add(name + "=" + value);
-        } else if (!set("etcd." + name, value, name + "=" + value)) {
+            sources.add(new Source(source, EtcdSettings.FLAG.name(), flag, ""));
+        } else if (!set("etcd." + name, value, name + "=" + value, source)) {
             return;
         }
         passed.add(flag);
     }
 
     /** Returns false if the user's own setting applies instead. */
-    private boolean set(String setting, String value, String description) {
+    private boolean set(String setting, String value, String description, Assignment source) {
         if (given.containsKey(setting)) {
             note(dropped, OVERRIDDEN, description);
             return false;
         }
+        sources.add(new Source(source, setting, "", settings.getOrDefault(setting, "")));
         settings.put(setting, value);
         taken.add(description);
         return true;

@@ -18,8 +18,12 @@ public record TargetLine(
         Builds builds,
         @Omissible String software,
         @Omissible Map<String, String> causes,
-        @Omissible Map<String, Object> lockStep) {
+        @Omissible Map<String, Object> lockStep,
+        @Omissible List<Origin> origins) {
     public static final StoredFormat<TargetLine> FORMAT = StoredFormat.of(TargetLine.class);
+
+    /** Where the user has written a setting. */
+    public record Origin(String id, String part, String otherwise, String spelling, String file) {}
 
     /** The tested build and its reference. */
     public record Builds(

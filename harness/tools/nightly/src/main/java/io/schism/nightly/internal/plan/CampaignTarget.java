@@ -4,6 +4,7 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.TestDefaults;
 import io.schism.base.spi.secret.Secrets;
+import io.schism.core.spi.configuration.SettingOrigin;
 import io.schism.core.spi.options.OwnSettings;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
@@ -56,6 +57,7 @@ import java.util.stream.Stream;
  * @param causes the cause for each fault variant in {@code leftOut} that campaigns use; empty in the files of early
  *     builds
  * @param lockStep the keys of a test that select the target in lock-step; empty if they are among the options
+ * @param origins where the user has written its settings; empty in the files of early builds
  */
 public record CampaignTarget(
         String name,
@@ -68,7 +70,8 @@ public record CampaignTarget(
         PinnedBuilds builds,
         String software,
         Map<String, Cause> causes,
-        Map<String, Object> lockStep) {
+        Map<String, Object> lockStep,
+        List<SettingOrigin> origins) {
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     public static final String NOT_SELECTED = "not selected in nightly.yaml";
 
@@ -85,6 +88,7 @@ public record CampaignTarget(
         exploredAs = Secrets.anonymize(exploredAs);
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
+        origins = List.copyOf(origins);
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
         causes = Collections.unmodifiableMap(new TreeMap<>(causes));
         lockStep = Collections.unmodifiableMap(new TreeMap<>(lockStep));
@@ -98,7 +102,18 @@ public record CampaignTarget(
 
     CampaignTarget with(PinnedBuilds pinned) {
         return new CampaignTarget(
-                name, options, workloads, faults, weight, leftOut, exploredAs, pinned, software, causes, lockStep);
+                name,
+                options,
+                workloads,
+                faults,
+                weight,
+                leftOut,
+                exploredAs,
+                pinned,
+                software,
+                causes,
+                lockStep,
+                origins);
     }
 
     /** Returns the target that has a name, in real time or in lock-step. */
@@ -150,7 +165,8 @@ public record CampaignTarget(
                 builds,
                 software,
                 causes,
-                lockStep);
+                lockStep,
+                origins);
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {
@@ -262,7 +278,23 @@ public record CampaignTarget(
 
     /** Returns the user's settings that a trial can do without. */
     public OwnSettings ownSettings(Plugins plugins) {
-        return OwnSettings.of(options, plugins);
+        return OwnSettings.of(options, origins, plugins);
+    }
+
+    CampaignTarget withOrigins(List<SettingOrigin> found) {
+        return new CampaignTarget(
+                name,
+                options,
+                workloads,
+                faults,
+                weight,
+                leftOut,
+                exploredAs,
+                builds,
+                software,
+                causes,
+                lockStep,
+                found);
     }
 
     /** Returns a copy that is explored with other keys than its options. */
@@ -278,7 +310,8 @@ public record CampaignTarget(
                 builds,
                 software,
                 causes,
-                keys.toMap());
+                keys.toMap(),
+                origins);
     }
 
     /** Returns the keys that select the target in lock-step, among others. */
@@ -312,7 +345,8 @@ public record CampaignTarget(
         Map<String, String> reasons = new TreeMap<>(leftOut);
         reasons.put(what, reason);
         return new CampaignTarget(
-                name, options, workloads, faults, weight, reasons, explored, builds, software, causes, lockStep);
+                name, options, workloads, faults, weight, reasons, explored, builds, software, causes, lockStep,
+                origins);
     }
 
     /**

@@ -5,11 +5,13 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.base.InputException;
 import io.schism.core.spi.configuration.FromFile;
+import io.schism.core.spi.configuration.SettingOrigin;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -22,6 +24,7 @@ final class FromTarget {
     private final Matrix matrix;
     private final Plugins plugins;
     private final TestSpec written;
+    private Optional<List<SettingOrigin>> origins = Optional.empty();
 
     /** Takes a target of a matrix, which is counted from 0. */
     FromTarget(Matrix matrix, int index) {
@@ -42,7 +45,22 @@ final class FromTarget {
 
     /** Returns the keys with those that the file implies. This may run its program or its image. */
     TestSpec resolve(Consumer<String> progress) {
-        return FromFile.resolve(written, plugins, progress);
+        FromFile.Resolved resolved = FromFile.read(written, plugins, progress);
+        origins = Optional.of(resolved.origins());
+        return resolved.test();
+    }
+
+    /** Returns where the settings of the probed target stand. Of two builds, only one need accept the file. */
+    List<SettingOrigin> origins(CampaignTarget target) {
+        return origins.orElseGet(() -> {
+            TestSpec test = written.overriddenBy(target.options().only(List.of(TestKey.IMAGE, TestKey.ENV)::contains));
+            try {
+                return FromFile.read(test, plugins, line -> {}).origins();
+            } catch (InputException rejected) {
+                return FromFile.read(target.onReference(test), plugins, line -> {})
+                        .origins();
+            }
+        });
     }
 
     /** Returns the probed target with its searches, or with the reason why it has none. */

@@ -286,6 +286,13 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
                         && list(TARGETS).get(target).find(key.name()).isPresent());
     }
 
+    /** Returns the name of the file in which an entry of a target's {@code set} stands; empty if an option gives it. */
+    String fileOfSetting(String name) {
+        return path.filter(_ -> !overrides.get(TestKey.SET).containsKey(name))
+                .map(file -> String.valueOf(file.getFileName()))
+                .orElse("");
+    }
+
     /** Returns where a key of a target is written, or else the target. */
     private InputValue source(InputValue target, TestKey<?> key) {
         return overrides.has(key)

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.plan;
 
 import io.schism.api.spi.system.UpgradePaths.RejectedFlag;
+import io.schism.core.spi.configuration.SettingOrigin;
 import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.nightly.internal.format.CampaignPlanFile;
 import io.schism.nightly.internal.format.TargetLine;
@@ -50,7 +51,10 @@ public final class PlanFormats {
                 stored(target.builds()),
                 target.software(),
                 causes,
-                target.lockStep());
+                target.lockStep(),
+                target.origins().stream()
+                        .map(it -> new TargetLine.Origin(it.id(), it.part(), it.otherwise(), it.spelling(), it.file()))
+                        .toList());
     }
 
     private static TargetLine.Builds stored(PinnedBuilds it) {
@@ -107,7 +111,10 @@ public final class PlanFormats {
                 builds(line.builds()),
                 line.software(),
                 causes,
-                line.lockStep());
+                line.lockStep(),
+                line.origins().stream()
+                        .map(it -> new SettingOrigin(it.id(), it.part(), it.otherwise(), it.spelling(), it.file()))
+                        .toList());
     }
 
     private static PinnedBuilds builds(TargetLine.Builds it) {

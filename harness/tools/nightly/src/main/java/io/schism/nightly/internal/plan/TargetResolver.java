@@ -15,6 +15,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
+import io.schism.core.spi.configuration.SettingOrigin;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
@@ -187,7 +188,7 @@ public final class TargetResolver {
                                     .withOptional(TestKey.BINARY, program)
                                     .overriddenBy(matrix.common()),
                             1);
-                    targets.add(probe ? probed(entry) : unprobed(entry));
+                    targets.add(withOrigins(probe ? probed(entry) : unprobed(entry), entry, List.of()));
                 } catch (EnvironmentException missing) {
                     progress.accept("skipped " + system.name()
                             + program.map(" "::concat).orElse("") + ", " + environment + ": " + missing.getMessage());
@@ -200,10 +201,33 @@ public final class TargetResolver {
     private CampaignTarget probedWithReference(int index) {
         Entry entry = matrix.targets().get(index);
         if (!entry.test().has(TestKey.FROM)) {
-            return probedWithReference(entry.test(), () -> entry.test(), entry);
+            CampaignTarget target = probedWithReference(entry.test(), () -> entry.test(), entry);
+            return withOrigins(target, entry, composeOrigins(target.options()));
         }
         FromTarget file = new FromTarget(matrix, index);
-        return file.explored(probedWithReference(file.written(), () -> file.resolve(progress), entry), progress);
+        CampaignTarget target = probedWithReference(file.written(), () -> file.resolve(progress), entry);
+        return file.explored(withOrigins(target, entry, file.origins(target)), progress);
+    }
+
+    private List<SettingOrigin> composeOrigins(TestSpec test) {
+        return test.has(TestKey.COMPOSE) ? cluster(test).composeOrigins() : List.of();
+    }
+
+    /** Adds the origins of the settings that no file of the deployment has: the matrix, an option, or Schism. */
+    private CampaignTarget withOrigins(CampaignTarget target, Entry entry, List<SettingOrigin> deployed) {
+        List<SettingOrigin> origins = new ArrayList<>(deployed);
+        target.options().get(TestKey.SET).forEach((name, value) -> {
+            boolean ofFile = deployed.stream().anyMatch(origin -> origin.isOf(name));
+            String given = entry.set().get(name);
+            if (given != null) {
+                SettingOrigin origin =
+                        SettingOrigin.given(name, given, matrix.file().fileOfSetting(name));
+                origins.add(ofFile ? origin.ofPart(given) : origin);
+            } else if (!ofFile) {
+                origins.add(SettingOrigin.derived(name));
+            }
+        });
+        return target.withOrigins(origins);
     }
 
     /** Asks the reference first, because the answer can change the tested image and the settings. */
@@ -222,10 +246,13 @@ public final class TargetResolver {
         if (!test.has(TestKey.COMPOSE)) {
             return test;
         }
-        RunOptions run = new RunOptions()
+        return test.withSettings(cluster(test).build().test().get(TestKey.SET));
+    }
+
+    private RunOptions cluster(TestSpec test) {
+        return new RunOptions()
                 .plugins(matrix.plugins())
                 .with(test.only(key -> key.section() == TestKey.Section.CLUSTER));
-        return test.withSettings(run.build().test().get(TestKey.SET));
     }
 
     /**
@@ -375,7 +402,8 @@ public final class TargetResolver {
                 entry.usesImages() ? PinnedBuilds.ofImage(type.name(), release) : PinnedBuilds.UNKNOWN,
                 software,
                 causes,
-                Map.of());
+                Map.of(),
+                List.of());
     }
 
     /**

@@ -90,11 +90,13 @@ public record RunReproducer(TestSpec test) {
         DatabaseProvider provider = plugins.findSystem(system)
                 .orElseThrow(() -> new UsageException(
                         "it is for the system " + system + ", which is not installed; add its --plugin"));
+        TestSpec played = test.overriddenBy(options.overrides());
         test.get(TestKey.SET).forEach((name, value) -> {
             if (!NAME.matcher(name).matches()) {
                 throw new UsageException("its setting " + name + " is malformed; remove it");
             }
             if (!options.settings().containsKey(name)
+                    && played.get(TestKey.SET).containsKey(name)
                     && !Secrets.isSealed(name, value)
                     && couldNameProgram(value)
                     && !isChoice(provider, name)) {
@@ -107,7 +109,7 @@ public record RunReproducer(TestSpec test) {
                                         + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
             }
         });
-        Secrets.missing(test.overriddenBy(options.overrides()).get(TestKey.SET)).ifPresent(reason -> {
+        Secrets.missing(played.get(TestKey.SET)).ifPresent(reason -> {
             throw new UsageException(reason);
         });
         test.inlinePlan().ifPresent(faults -> plugins.faults().check(faults.plan()));

@@ -150,7 +150,8 @@ public final class SimulatedCampaign {
                         upgrade.orElse(null)),
                 "",
                 causes,
-                Map.of());
+                Map.of(),
+                List.of());
         Campaign campaign = new Campaign(
                 PLUGINS,
                 List.of(),

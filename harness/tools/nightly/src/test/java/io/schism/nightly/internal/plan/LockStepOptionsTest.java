@@ -25,7 +25,8 @@ class LockStepOptionsTest {
                     PinnedBuilds.ofImage("etcd", "3.7.5"),
                     "etcd 3.7.5",
                     Map.of(),
-                    Map.of())
+                    Map.of(),
+                    List.of())
             .exploredWith(IN_LOCK_STEP);
 
     @Test

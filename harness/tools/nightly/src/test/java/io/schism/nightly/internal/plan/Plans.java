@@ -55,6 +55,7 @@ public final class Plans {
                 PinnedBuilds.UNKNOWN,
                 "",
                 Map.of(),
-                Map.of());
+                Map.of(),
+                List.of());
     }
 }

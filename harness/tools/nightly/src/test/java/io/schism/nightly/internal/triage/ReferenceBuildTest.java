@@ -48,7 +48,8 @@ class ReferenceBuildTest {
                 builds,
                 "",
                 Map.of(),
-                Map.of());
+                Map.of(),
+                List.of());
 
         List<KnownBug> bugs = new ReferenceBuild(target, BugCatalog.of(Plugins.installed()))
                 .knownBugs()
