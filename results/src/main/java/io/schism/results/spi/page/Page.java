@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import shaded.schism.com.samskivert.mustache.Escapers;
 import shaded.schism.com.samskivert.mustache.Mustache;
 import shaded.schism.com.samskivert.mustache.Template;
 
@@ -43,6 +44,11 @@ public final class Page {
             .withLoader(name -> new StringReader(readResource(name + ".mustache")));
 
     private Page() {}
+
+    /** Escapes a text as the templates do. */
+    public static String escape(String text) {
+        return Escapers.HTML.escape(text);
+    }
 
     /**
      * Renders a page with run charts.

@@ -86,8 +86,13 @@ public final class ScopeText {
         if (shown.size() < names.size()) {
             shown.add(names.size() - most + " more");
         }
-        String last = shown.removeLast();
-        return shown.isEmpty() ? last : String.join(", ", shown) + " and " + last;
+        return list(shown, "and");
+    }
+
+    /** Joins one name or more, as in {@code a, b or c}. */
+    public static String list(List<String> names, String conjunction) {
+        List<String> first = names.subList(0, names.size() - 1);
+        return (first.isEmpty() ? "" : String.join(", ", first) + " " + conjunction + " ") + names.getLast();
     }
 
     private static String on(String target) {

@@ -20,14 +20,20 @@ import java.util.Set;
  * FaultVariant#unsupportedReason}, which alone decides that.
  */
 public final class Capabilities {
-    /** The controls that the system or its adapter provides. The others depend on the machine. */
-    private static final Set<Control<?>> OF_TARGET = Set.of(
-            Control.MESSAGES,
-            Control.MEMBERSHIP,
-            Control.ADMINISTRATION,
-            Control.VERSIONS,
-            Control.SETTINGS,
-            Control.SNAPSHOTS);
+    /** The controls that depend on the machine. The system or its adapter provides all others, also its own. */
+    private static final Set<Control<?>> OF_MACHINE = Set.of(
+            Control.LINKS,
+            Control.PACKETS,
+            Control.SINGLE_PACKETS,
+            Control.NAMES,
+            Control.NAME_CACHES,
+            Control.FREEZER,
+            Control.CONTAINERS,
+            Control.CPU,
+            Control.MEMORY,
+            Control.CLOCKS,
+            Control.DISKS,
+            Control.SERVICES);
 
     private final FaultCatalog catalog;
     private final Controls controls;
@@ -64,7 +70,7 @@ public final class Capabilities {
 
     /** Returns whether a fault needs something that the system or its adapter has to provide. */
     public static boolean dependsOnSystem(FaultVariant variant) {
-        return variant.needs().stream().anyMatch(OF_TARGET::contains);
+        return !OF_MACHINE.containsAll(variant.needs());
     }
 
     /** Returns whether the target or the machine rules out a fault that is unsupported. */

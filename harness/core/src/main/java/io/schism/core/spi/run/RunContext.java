@@ -75,7 +75,7 @@ record RunContext(
                 + ", so --time-scale is " + slower.timeScale()
                 + ": call timeout " + Durations.format(slower.callTimeout())
                 + planning.faultInterval()
-                        .map(interval -> ", fault interval " + Durations.format(interval))
+                        .map(interval -> ", fault interval " + Formats.duration(interval.toNanos()))
                         .orElse("")
                 + ", time limit " + Durations.format(slower.timeLimit())
                 + ", waits of " + Durations.format(controls.leaderTimeout()) + " for a leader, "

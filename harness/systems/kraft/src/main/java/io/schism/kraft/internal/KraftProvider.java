@@ -101,6 +101,11 @@ public final class KraftProvider
     }
 
     @Override
+    public List<String> deviations(Map<String, String> settings) {
+        return List.of("Brokers and topics are not tested; the clients talk only to the controllers");
+    }
+
+    @Override
     public List<String> notRehearsed() {
         return List.of("the upgrade of brokers", "raising metadata.version, which can end the way back");
     }

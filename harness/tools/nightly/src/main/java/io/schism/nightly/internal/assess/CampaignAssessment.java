@@ -5,6 +5,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -59,7 +60,7 @@ public final class CampaignAssessment {
         this.kinds = FindingCard.of(campaign.path(), runs, indexed, earlier, gate);
         this.fixed = earlier.failures(gate).fixedBy(indexed);
         this.changes = TargetChange.of(directory, runs, gate);
-        this.survey = Survey.of(directory, runs, earlier, gate);
+        this.survey = Survey.of(directory, runs, earlier, gate, knownBugs());
         this.unclassified = Survey.undecided(directory, runs);
         Optional<String> undecided = Stream.concat(
                         kinds.stream().filter(FindingCard::undecided).map(FindingCard::heading),
@@ -313,6 +314,17 @@ public final class CampaignAssessment {
             }
         }
         return stale;
+    }
+
+    /** Returns the known bugs that this campaign warns of. One that has failed it is not thereby known to be old. */
+    public List<SummaryFile.Listed> knownBugs() {
+        return ListedBug.stored(
+                scope.knownBugs(), rejected().stream().map(FindingCard::bug).toList());
+    }
+
+    /** Compares it with the latest campaign that tested one of its systems; empty if there is none. */
+    public Optional<LastNight> lastNight() {
+        return LastNight.of(runs, knownBugs(), earlier.lists());
     }
 
     /** Returns the failures that do not count against the tested builds. */

@@ -16,6 +16,8 @@ import java.util.Optional;
  * @param references a line per target that says what it is compared with
  * @param knownBugs the bugs of the catalog that the versions and settings of the targets have
  * @param upgrades the answer for each target that compares two versions
+ * @param gaps the gaps of {@code tested} that matter to an operator, as plain clauses, the largest first
+ * @param names the short names of the targets
  * @param lostNodes the Kubernetes nodes that stopped responding while they ran a shard
  */
 public record CampaignScope(
@@ -26,6 +28,8 @@ public record CampaignScope(
         List<String> references,
         List<ListedBug> knownBugs,
         List<UpgradeAnswer> upgrades,
+        List<String> gaps,
+        TargetNames names,
         List<String> lostNodes) {
     public CampaignScope {
         omitted = List.copyOf(omitted);
@@ -33,12 +37,14 @@ public record CampaignScope(
         references = List.copyOf(references);
         knownBugs = List.copyOf(knownBugs);
         upgrades = List.copyOf(upgrades);
+        gaps = List.copyOf(gaps);
         lostNodes = List.copyOf(lostNodes);
     }
 
     /** Returns a copy with other lost nodes. */
     public CampaignScope withLostNodes(List<String> nodes) {
-        return new CampaignScope(missing, tested, omitted, leftOut, references, knownBugs, upgrades, nodes);
+        return new CampaignScope(
+                missing, tested, omitted, leftOut, references, knownBugs, upgrades, gaps, names, nodes);
     }
 
     /** Returns a line for each kind of check that a target cannot get, with the reason. */

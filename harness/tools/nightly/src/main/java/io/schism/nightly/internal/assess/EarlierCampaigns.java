@@ -23,14 +23,16 @@ public final class EarlierCampaigns {
     private final List<IndexedRun> runs = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, List<String>> sightings = new HashMap<>();
-    private final Set<String> systems = new HashSet<>();
+    private final EarlierLists lists = new EarlierLists();
     private final Map<String, BuildHistory> buildsById = new ConcurrentHashMap<>();
     private final Map<Gate, EarlierFailures> failuresByGate = new ConcurrentHashMap<>();
 
     private EarlierCampaigns(List<CampaignDirectory> newestFirst, boolean stores) {
         for (CampaignDirectory earlier : newestFirst.reversed()) {
             try {
-                add(earlier.name(), CampaignIndex.read(earlier, stores));
+                List<IndexedRun> indexed = CampaignIndex.read(earlier, stores);
+                add(earlier.name(), indexed);
+                lists.add(earlier, indexed);
             } catch (RunStoreException e) {
                 warnings.add(
                         0,
@@ -45,9 +47,6 @@ public final class EarlierCampaigns {
         for (IndexedRun run : added) {
             if (run.findings() != null) {
                 ids.addAll(run.failures().keySet());
-            }
-            if (run.conclusive()) {
-                systems.add(run.subject().system());
             }
         }
         ids.forEach(
@@ -111,7 +110,11 @@ public final class EarlierCampaigns {
 
     /** Returns whether a system has had a conclusive run. */
     boolean haveTested(String system) {
-        return systems.contains(system);
+        return !lists.on(List.of(system)).isEmpty();
+    }
+
+    EarlierLists lists() {
+        return lists;
     }
 
     /**

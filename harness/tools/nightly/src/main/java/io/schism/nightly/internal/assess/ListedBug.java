@@ -1,8 +1,10 @@
 package io.schism.nightly.internal.assess;
 
+import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.spec.KnownBug;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,6 +22,22 @@ public record ListedBug(KnownBug bug, String version, Optional<ClientHarm> harm)
                 bug.corrupts()
                         ? Optional.of(ClientHarm.DATA_LOSS)
                         : bug.anomalies().stream().map(ClientHarm::of).min(Comparator.naturalOrder()));
+    }
+
+    /** Returns whether it can harm a client, as far as its entry says. */
+    public boolean mayHarm() {
+        return harm.filter(ClientHarm.NONE::equals).isEmpty();
+    }
+
+    /** Returns those that {@link #mayHarm}, by id and without some ids. */
+    static List<SummaryFile.Listed> stored(List<ListedBug> bugs, List<String> without) {
+        return bugs.stream()
+                .filter(listed -> listed.mayHarm() && !without.contains(listed.bug.id()))
+                .map(listed -> new SummaryFile.Listed(
+                        listed.bug.id(), listed.harm.map(ClientHarm::id).orElse("")))
+                .distinct()
+                .sorted(Comparator.comparing(SummaryFile.Listed::id))
+                .toList();
     }
 
     public String software() {

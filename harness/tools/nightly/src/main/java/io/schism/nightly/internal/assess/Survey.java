@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.assess;
 
+import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.result.Finding;
@@ -24,17 +25,15 @@ import java.util.stream.Stream;
  * @param documented how many of those are documented behavior
  * @param unexplained the number of other causes among them
  * @param firstOn the systems that no earlier campaign has tested, so that nothing about them is new
- * @param compared whether an earlier campaign has tested any of the systems
  */
-public record Survey(
-        List<CauseView> causes,
-        long knownBugs,
-        long documented,
-        long unexplained,
-        List<String> firstOn,
-        boolean compared) {
+public record Survey(List<CauseView> causes, long knownBugs, long documented, long unexplained, List<String> firstOn) {
 
-    static Survey of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
+    static Survey of(
+            Path directory,
+            List<CampaignRun> runs,
+            EarlierCampaigns earlier,
+            Gate gate,
+            List<SummaryFile.Listed> listed) {
         EarlierFailures before = earlier.failures(gate);
         // A campaign that cannot be read may have tested any system, and seen any harm.
         boolean allRead = earlier.warnings().isEmpty();
@@ -67,7 +66,8 @@ public record Survey(
                                 .flatMap(Sighting::perAnomaly)
                                 .filter(sighting -> sighting.harm() != ClientHarm.NONE
                                         && surveyed.test(sighting.system())
-                                        && !before.cover(sighting))
+                                        && !before.cover(sighting)
+                                        && !earlier.lists().warnedOf(sighting, listed))
                                 .min(Comparator.comparing(Sighting::harm).thenComparing(Sighting.BEST_EXAMPLE)),
                         directory,
                         runs))
@@ -85,8 +85,7 @@ public record Survey(
                 oneOfEach.size() - known,
                 systems.stream()
                         .filter(system -> allRead && !surveyed.test(system))
-                        .toList(),
-                systems.stream().anyMatch(surveyed));
+                        .toList());
     }
 
     /** Returns the failures that searches in lock-step have left undecided. */
@@ -116,7 +115,7 @@ public record Survey(
         return knownBugs + unexplained > 0;
     }
 
-    /** Returns the causes that have harmed a client as no earlier campaign saw, the most harmful first. */
+    /** Returns the causes that have harmed a client as no earlier campaign saw or listed, the most harmful first. */
     public List<CauseView> newHarm() {
         return causes.stream()
                 .filter(CauseView::newHarm)

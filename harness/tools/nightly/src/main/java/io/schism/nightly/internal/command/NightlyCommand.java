@@ -101,7 +101,7 @@ public final class NightlyCommand extends Subcommand {
 
     @Option(
             names = "--fail-on-new-harm",
-            description = "Also fail if an old failure harms a client in a way that no earlier campaign saw.")
+            description = "Also fail if an old failure harms a client in a way that no earlier campaign listed.")
     private boolean failOnNewHarm;
 
     @Option(names = "--list", description = "Show what would be tested, without running anything.")
@@ -308,7 +308,6 @@ public final class NightlyCommand extends Subcommand {
     static int printResult(CampaignDirectory directory, CampaignReport report, PrintWriter out) {
         out.println();
         report.consoleLines().forEach(out::println);
-        out.println("report  " + directory.page());
         String summary = System.getenv("GITHUB_STEP_SUMMARY");
         if (summary != null && !summary.isEmpty()) {
             try {

@@ -9,6 +9,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.TargetNames;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.budget.DiskBudget;
@@ -158,7 +159,7 @@ public final class Campaign {
             PlanOptions planOptions,
             Baseline baseline,
             long keep,
-            Consumer<String> progress,
+            Consumer<String> output,
             LongSupplier clock,
             BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets,
             Function<Path, Runner> runners) {
@@ -171,7 +172,9 @@ public final class Campaign {
                 baseline,
                 findTargets,
                 EarlierCampaigns::before,
-                progress);
+                output);
+        TargetNames names = CampaignTarget.namesOf(setup.plan().targets());
+        Consumer<String> progress = line -> output.accept(names.shorten(line));
         this.matrix = setup.matrix();
         this.planOptions = planOptions;
         this.baseline = baseline;

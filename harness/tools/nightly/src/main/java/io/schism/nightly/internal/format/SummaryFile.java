@@ -30,7 +30,8 @@ public record SummaryFile(
         List<LeftOut> leftOut,
         List<String> lostNodes,
         @Omissible List<Item> scope,
-        @Omissible List<Upgrade> upgrades) {
+        @Omissible List<Upgrade> upgrades,
+        List<Listed> knownBugs) {
     public static final StoredFormat<SummaryFile> FORMAT = StoredFormat.of(SummaryFile.class);
 
     /** What the searches on one target have learned about its change. */
@@ -98,6 +99,9 @@ public record SummaryFile(
             String evidence,
             String link,
             String command) {}
+
+    /** A known bug of the tested versions and settings, with the worst harm that its entry names, if any. */
+    public record Listed(String id, String harm) {}
 
     /** An earlier failure whose run has passed on a new build. */
     public record Fixed(String id, String failure, String lastBad, String firstGood) {}

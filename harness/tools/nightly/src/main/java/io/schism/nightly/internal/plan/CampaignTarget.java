@@ -14,6 +14,7 @@ import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.ListedBug;
+import io.schism.nightly.internal.assess.TargetNames;
 import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.nightly.internal.format.EarlyTargets;
 import io.schism.nightly.internal.store.CampaignDirectory;
@@ -417,14 +418,27 @@ public record CampaignTarget(
                 : !labels.isEmpty() && faults.containsAll(labels);
     }
 
-    /** Returns the faults that the targets leave out, grouped by reason. A family stands for all of its variants. */
-    static List<CampaignScope.LeftOut> describeLeftOut(List<CampaignTarget> targets) {
+    /** Returns the short names of some targets. */
+    public static TargetNames namesOf(List<CampaignTarget> targets) {
+        return new TargetNames(targets.stream().map(CampaignTarget::software).toList());
+    }
+
+    /**
+     * Returns the faults that the targets leave out, grouped by reason. A family stands for all of its variants. Omits
+     * those that a run has added by itself.
+     */
+    static List<CampaignScope.LeftOut> describeLeftOut(List<CampaignTarget> targets, List<CampaignRun> runs) {
         List<CampaignScope.LeftOut> rows = new ArrayList<>();
         for (CampaignTarget target : targets) {
             Map<String, List<String>> byReason = new LinkedHashMap<>();
+            List<String> injected = TargetScope.injected(target, runs);
             target.leftOut.forEach((fault, reason) -> {
+                if (injected.contains(fault)) {
+                    return;
+                }
                 String family = FaultLabel.parse(fault).fault();
                 boolean whole = !Matrix.selectsAny(family, target.faults)
+                        && !Matrix.selectsAny(family, injected)
                         && target.leftOut.entrySet().stream()
                                 .filter(other -> Matrix.selectsAny(family, List.of(other.getKey())))
                                 .allMatch(other -> other.getValue().equals(reason));

@@ -61,13 +61,15 @@ public final class ScopeAssembler {
                     upgrades.stream().flatMap(answer -> answer.scope().stream()).toList()));
             scope = scope.plus(requested(scope, targets, runs)).plus(isShort ? realTime(runs) : new Scope(unmet));
         }
+        Scope tested = new Scope(scope.items().stream().map(this::decided).toList())
+                .plus(TargetScope.unselected(matrix, usable));
         return new CampaignScope(
                 Stream.concat(usable.stream().map(target -> target.builds().problem()), Stream.of(missing))
                         .filter(text -> !text.isEmpty())
                         .findFirst(),
-                new Scope(scope.items().stream().map(this::decided).toList()),
+                tested,
                 isShort ? omitted(unmet, scope) : List.of(),
-                CampaignTarget.describeLeftOut(targets),
+                CampaignTarget.describeLeftOut(targets, runs),
                 usable.stream()
                         .map(CampaignTarget::describeReference)
                         .distinct()
@@ -76,6 +78,8 @@ public final class ScopeAssembler {
                         .flatMap(target -> target.knownBugs(matrix.plugins()).stream())
                         .toList(),
                 upgrades,
+                PlainGaps.of(matrix.plugins(), usable, runs, tested),
+                CampaignTarget.namesOf(targets),
                 List.of());
     }
 

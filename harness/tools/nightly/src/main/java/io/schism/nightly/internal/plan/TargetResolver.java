@@ -24,6 +24,7 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nightly.internal.assess.TargetNames;
 import io.schism.nightly.internal.plan.Matrix.Entry;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.Omission.Cause;
@@ -83,13 +84,15 @@ public final class TargetResolver {
 
     private List<CampaignTarget> targets() {
         List<CampaignTarget> targets = matrix.targets().isEmpty() ? discover() : named();
+        TargetNames names = CampaignTarget.namesOf(targets);
         targets.stream()
                 .filter(target -> !target.usable())
-                .forEach(target -> progress.accept("skipped " + target.name() + ": none of the "
+                .forEach(target -> progress.accept("skipped " + names.shorten(target.name()) + ": none of the "
                         + (target.workloads().isEmpty() ? "workloads" : "faults") + " in the matrix is supported"));
         for (CampaignTarget target : targets) {
             target.targetedLeftOutReason()
-                    .ifPresent(reason -> progress.accept("no targeted runs on " + target.name() + ": " + reason));
+                    .ifPresent(reason ->
+                            progress.accept("no targeted runs on " + names.shorten(target.name()) + ": " + reason));
         }
         return targets;
     }

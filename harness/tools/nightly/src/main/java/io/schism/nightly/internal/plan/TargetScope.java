@@ -1,6 +1,11 @@
 package io.schism.nightly.internal.plan;
 
+import io.schism.api.spi.system.Documented;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -10,6 +15,8 @@ import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeItem.Kind;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.workloads.SessionWorkload;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -53,6 +60,63 @@ final class TargetScope {
                 .toList());
     }
 
+    /** Returns the workloads and the searches that the targets could have, but that the matrix does not select. */
+    static Scope unselected(Matrix matrix, List<CampaignTarget> targets) {
+        List<ScopeItem> items = new ArrayList<>();
+        for (CampaignTarget target : targets) {
+            workloadsOf(matrix.plugins(), target).stream()
+                    .map(SessionWorkload::name)
+                    .filter(name ->
+                            !matrix.workloads().isEmpty() && !matrix.workloads().contains(name))
+                    .forEach(name -> items.add(notSelected(Kind.WORKLOAD, name, target)));
+            boolean searchable = systemOf(matrix.plugins(), target)
+                    .flatMap(system -> LockStepService.installed().filter(service -> service.supports(system)))
+                    .isPresent();
+            if (searchable && !matrix.explores()) {
+                items.add(notSelected(Kind.CHECK, CheckKind.LOCK_STEP.id(), target));
+            }
+        }
+        return new Scope(items);
+    }
+
+    private static ScopeItem notSelected(Kind kind, String id, CampaignTarget target) {
+        return ScopeItem.leftOut(kind, id, Cause.NOT_REACHED, CampaignTarget.NOT_SELECTED)
+                .on(target.name());
+    }
+
+    /** Returns the workloads that a target has without a matrix, as far as its system says so without being run. */
+    static List<SessionWorkload> workloadsOf(Plugins plugins, CampaignTarget target) {
+        return systemOf(plugins, target).stream()
+                .flatMap(system ->
+                        SystemWorkloads.of(system)
+                                .withSettings(target.options().get(TestKey.SET))
+                                .nightlyWorkloads()
+                                .stream()
+                                .filter(workload -> !(system instanceof Documented documented)
+                                        || documented
+                                                .defaultCapabilities()
+                                                .containsAll(workload.requiredCapabilities())))
+                .toList();
+    }
+
+    static Optional<DatabaseProvider> systemOf(Plugins plugins, CampaignTarget target) {
+        return target.options().find(TestKey.SYSTEM).flatMap(plugins::findSystem);
+    }
+
+    /** Returns the labels of the faults that were verified on a target, whether or not its plan has them. */
+    static List<String> injected(CampaignTarget target, List<CampaignRun> runs) {
+        return runs.stream()
+                .filter(run -> run.target().equals(target.name()))
+                .flatMap(run -> run.execution().verifiedFaults().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether the workload and the faults of a run count as tested. */
+    static boolean counts(CampaignRun run) {
+        return !run.inconclusive() || run.hasFailure();
+    }
+
     private static Stream<ScopeItem> itemsOf(CampaignRun run) {
         return run.scope().items().stream().sorted(Comparator.comparing(ScopeItem::id));
     }
@@ -76,8 +140,11 @@ final class TargetScope {
                     workload,
                     conclusive().filter(run -> run.workload().equals(workload)).count()));
         }
-        Stream.concat(target.faults().stream().map(TargetScope::family), namedFaults.stream())
-                .filter(fault -> Matrix.selectsAny(fault, target.faults()))
+        // A run adds some faults by itself, such as the lag of a follower.
+        List<String> faults = Stream.concat(target.faults().stream(), injected(target, runs).stream())
+                .toList();
+        Stream.concat(faults.stream().map(TargetScope::family), namedFaults.stream())
+                .filter(fault -> Matrix.selectsAny(fault, faults))
                 .distinct()
                 .forEach(fault -> items.add(ScopeItem.checked(
                         Kind.FAULT, fault, verified(label -> Matrix.selectsAny(fault, List.of(label))))));
@@ -87,7 +154,7 @@ final class TargetScope {
                         && !(family.equals(FaultPeriod.UPGRADE)
                                 && target.builds().rehearses())
                         && CheckKind.withId(family).isEmpty()
-                        && !Matrix.selectsAny(family, target.faults()))
+                        && !Matrix.selectsAny(family, faults))
                 .distinct()
                 .forEach(family -> omission(label -> family(label).equals(family))
                         .ifPresent(why -> items.add(ScopeItem.leftOut(Kind.FAULT, family, why.cause(), why.detail()))));
@@ -174,7 +241,7 @@ final class TargetScope {
     }
 
     private Stream<CampaignRun> conclusive() {
-        return runs.stream().filter(run -> !run.inconclusive() || run.hasFailure());
+        return runs.stream().filter(TargetScope::counts);
     }
 
     /** Counts the conclusive runs in which one of some faults was verified. */

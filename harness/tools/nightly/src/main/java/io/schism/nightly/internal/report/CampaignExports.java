@@ -1,12 +1,13 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.Texts;
 import io.schism.nightly.internal.assess.CampaignAssessment;
 import io.schism.nightly.internal.assess.CauseView;
 import io.schism.nightly.internal.assess.FindingCard;
 import io.schism.nightly.internal.assess.TargetChange;
+import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.report.Banner;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.MarkdownText;
 import io.schism.results.spi.report.OpeningText;
@@ -22,8 +23,8 @@ import java.util.stream.Stream;
 
 /** Exports a campaign as console text, a Markdown build summary and Prometheus metrics. */
 final class CampaignExports {
-    /** The width of the column with the harm of a row on the console. */
-    private static final int HARM_WIDTH = 20;
+    /** A label and its text on the console. */
+    private static final String FACT = "%-13s %s";
 
     /** The verdicts in the order of their exit codes. */
     private static final List<String> VERDICT_VALUES = List.of("valid", "invalid", "unknown");
@@ -33,21 +34,55 @@ final class CampaignExports {
     /** Returns a summary in GitHub-flavoured Markdown. */
     static String markdown(CampaignReport campaign) {
         CampaignAssessment assessed = campaign.assessed();
-        StringBuilder text = new StringBuilder(
-                OpeningText.markdown(campaign.opening(), "Nightly campaign " + assessed.name()) + "\n");
+        Opening opening = campaign.opening();
+        Overview overview = campaign.overview();
+        StringBuilder text = new StringBuilder(OpeningText.markdown(
+                        new Opening(
+                                opening.title(),
+                                opening.verdict(),
+                                opening.color(),
+                                opening.reason(),
+                                opening.finding(),
+                                List.of()),
+                        "Nightly campaign " + assessed.name())
+                + "\n" + markdown(overview.news()) + "\n");
+        facts(campaign)
+                .forEach(fact -> text.append("- **" + fact.label() + ":** " + MarkdownText.escape(fact.text()) + "\n"));
+        text.append("- **Report:** [" + CampaignDirectory.PAGE + "](./" + CampaignDirectory.PAGE + ")\n");
+        for (Overview.Answer upgrade : overview.upgrades()) {
+            text.append("\n### " + MarkdownText.escape(upgrade.heading()) + "\n");
+            upgrade.sentences().forEach(sentence -> text.append("\n" + MarkdownText.escape(sentence) + "\n"));
+        }
+        assessed.rejected().forEach(kind -> text.append(markdownCard(kind)));
+        assessed.changes().forEach(change -> text.append(markdownAnswers(change)));
+        String details = markdownDetails(campaign);
+        text.append(details.isEmpty() ? "" : fold("Details", details));
+        return assessed.scope().names().shorten(text.toString(), MarkdownText::escape);
+    }
+
+    /** Returns the lines between the verdict and the link. */
+    private static List<Banner.Remark> facts(CampaignReport campaign) {
+        return Stream.concat(
+                        campaign.morning().stream(),
+                        campaign.opening().notTested().stream()
+                                .map(gaps -> new Banner.Remark("Not tested", Overview.sentence(gaps), "")))
+                .toList();
+    }
+
+    private static String fold(String heading, String body) {
+        return "\n<details><summary>" + heading + "</summary>\n" + body + "\n</details>\n";
+    }
+
+    private static String markdownDetails(CampaignReport campaign) {
+        CampaignAssessment assessed = campaign.assessed();
+        StringBuilder text = new StringBuilder(markdown(campaign.overview().risks()));
+        campaign.overview().folds().forEach(fold -> text.append("\n" + fold.heading() + ":\n" + markdown(fold.rows())));
         if (!campaign.results().isEmpty()) {
             text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
         }
         campaign.results()
                 .forEach(row -> text.append(
                         "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), MarkdownText.escape(row.reason()))));
-        Overview overview = campaign.overview();
-        overview.answers().forEach(answer -> text.append("\n### " + answer.heading() + "\n" + markdown(answer)));
-        overview.further()
-                .forEach(answer -> text.append("\n<details><summary>" + answer.heading() + ": "
-                        + answer.rows().size() + "</summary>\n" + markdown(answer) + "\n</details>\n"));
-        assessed.rejected().forEach(kind -> text.append(markdownCard(kind)));
-        assessed.changes().forEach(change -> text.append(markdownAnswers(change)));
         assessed.fixed().forEach(fixed -> text.append("\nFixed: " + MarkdownText.escape(fixed.describe()) + ".\n"));
         assessed.accepted()
                 .forEach(kind -> text.append("\nAccepted: "
@@ -68,13 +103,12 @@ final class CampaignExports {
         return text.toString();
     }
 
-    private static String markdown(Overview.Answer answer) {
+    private static String markdown(List<Overview.Row> rows) {
         StringBuilder text = new StringBuilder();
-        answer.sentences().forEach(sentence -> text.append("\n" + MarkdownText.escape(sentence) + "\n"));
-        if (!answer.rows().isEmpty()) {
+        if (!rows.isEmpty()) {
             text.append("\n| harm | cause | in | needs | what to do |\n| --- | --- | --- | --- | --- |\n");
         }
-        for (Overview.Row row : answer.rows()) {
+        for (Overview.Row row : rows) {
             text.append(Stream.of(row.harm(), tagged(row), row.software(), row.needs(), row.action())
                     .map(MarkdownText::escape)
                     .collect(Collectors.joining(" | ", "| ", " |\n")));
@@ -104,22 +138,13 @@ final class CampaignExports {
         lines.add("");
     }
 
-    private static void listOverview(Overview overview, List<String> lines) {
-        String indent = " ".repeat(2 + HARM_WIDTH);
-        for (Overview.Answer answer : overview.answers()) {
-            lines.add(answer.heading());
-            answer.sentences().forEach(sentence -> lines.add("  " + sentence));
-            for (Overview.Row row : answer.rows()) {
-                lines.add(("  %-" + HARM_WIDTH + "s%s (%s)").formatted(row.harm(), tagged(row), row.software()));
-                Stream.of(row.needs(), row.action())
-                        .filter(sentence -> !sentence.isEmpty())
-                        .forEach(sentence -> lines.add(indent + sentence));
-            }
-            if (answer.countsFurther() && !overview.further().isEmpty()) {
-                lines.add("  " + overview.describeFurther() + " The report lists them.");
-            }
-            lines.add("");
+    /** Lists the harm, the cause and what to do. */
+    private static void listRow(Overview.Row row, String title, List<String> lines) {
+        lines.add(row.harm() + " in " + row.software() + ": " + title);
+        if (!row.needs().isEmpty()) {
+            lines.add("cause   " + row.needs());
         }
+        lines.add("to do   " + row.action());
     }
 
     private static String markdownCard(FindingCard kind) {
@@ -145,13 +170,15 @@ final class CampaignExports {
     }
 
     /**
-     * Returns the cards of the failures, the notes on the baseline, the overview and the verdict, as plain text. The
-     * last lines stay on the screen, so the details come first.
+     * Returns the failures that need attention, the worst first, then the answers about a changed build, and then the
+     * verdict with its facts, which stay on the screen. A quiet campaign has only those.
      */
     static List<String> console(CampaignReport campaign) {
         CampaignAssessment assessed = campaign.assessed();
         List<String> lines = new ArrayList<>();
         for (FindingCard kind : assessed.rejected()) {
+            Overview.Row row = Overview.rowOf(List.of(kind), assessed);
+            listRow(row, row.title(), lines);
             lines.add(kind.title());
             lines.addAll(campaign.consoleCard(kind).lines());
             kind.sideBySide().ifPresent(builds -> lines.addAll(builds.lines()));
@@ -166,29 +193,29 @@ final class CampaignExports {
             lines.add("accept  " + kind.acceptCommand());
             lines.add("");
         }
-        assessed.changes().forEach(change -> listAnswers(change, lines));
-        int notesFrom = lines.size();
-        for (CauseView cause : assessed.unclassified()) {
-            lines.add("UNDECIDED  " + cause.id() + ": " + cause.lead().rate() + "; "
-                    + cause.example().worst().comparison().describe());
-            lines.add("        " + cause.example().command());
+        for (Overview.Row row : campaign.overview().news()) {
+            for (CauseView cause : row.causes()) {
+                listRow(row, tagged(row), lines);
+                lines.add("seen    " + cause.lead().rate() + "; "
+                        + cause.example().worst().comparison().describe());
+                lines.add("replay  " + cause.example().command());
+                lines.add("");
+            }
         }
-        assessed.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
-        assessed.accepted()
-                .forEach(kind -> lines.add("accepted  " + kind.withCaveat(kind.id()) + "  " + kind.heading() + ", "
-                        + Formats.count(kind.occurrences().violations(), "violation") + " in "
-                        + Formats.count(kind.occurrences().times(), "run")));
-        assessed.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
-        assessed.completeness().groups().forEach(group -> lines.add("inconclusive  " + group.describe()));
-        if (lines.size() > notesFrom) {
+        assessed.changes().forEach(change -> listAnswers(change, lines));
+        for (Overview.Answer upgrade : campaign.overview().upgrades()) {
+            lines.add(upgrade.heading());
+            upgrade.sentences().forEach(sentence -> lines.add("  " + sentence));
             lines.add("");
         }
-        listOverview(campaign.overview(), lines);
         Opening opening = campaign.opening();
         lines.add(opening.title() + "  " + opening.reason());
-        campaign.results()
-                .forEach(row -> lines.add("        %-6s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
-        return lines.stream().map(Texts::blankControls).toList();
+        facts(campaign).forEach(fact -> lines.add(FACT.formatted(fact.label().toLowerCase(Locale.ROOT), fact.text())));
+        lines.add(FACT.formatted("report", assessed.directory().resolve(CampaignDirectory.PAGE)));
+        return lines.stream()
+                .map(assessed.scope().names()::shorten)
+                .map(Texts::blankControls)
+                .toList();
     }
 
     /**
@@ -229,7 +256,7 @@ final class CampaignExports {
                 "Kinds of failure that the reference has too, and that no known bug explains.");
         text.append("schism_campaign_unexplained_old_failures %d\n"
                 .formatted(assessed.survey().unexplained()));
-        metric(text, "new_harm", "Causes of old failures that harmed a client as no earlier campaign saw.");
+        metric(text, "new_harm", "Causes of old failures that harmed a client as no earlier campaign listed.");
         text.append("schism_campaign_new_harm %d\n"
                 .formatted(assessed.survey().newHarm().size()));
         metric(text, "retries", "Attempts that repeated an inconclusive one.");

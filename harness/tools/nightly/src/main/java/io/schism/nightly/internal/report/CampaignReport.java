@@ -17,7 +17,6 @@ import io.schism.results.spi.report.Banner;
 import io.schism.results.spi.report.ScopeTable;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
-import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
@@ -39,10 +38,7 @@ public final class CampaignReport {
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** More gaps would crowd the first screen. */
-    private static final int MAX_GAPS = 7;
-
-    /** The number of gaps that stand beside the verdict. */
-    private static final int OPENING_GAPS = 2;
+    private static final int MAX_GAPS = 6;
 
     private final CampaignDirectory campaign;
     private final CampaignAssessment assessed;
@@ -52,7 +48,7 @@ public final class CampaignReport {
     public CampaignReport(CampaignDirectory campaign, EarlierCampaigns earlier, CampaignScope scope, Gate gate) {
         this.campaign = campaign;
         this.assessed = new CampaignAssessment(campaign, earlier, scope, gate);
-        this.overview = Overview.of(this);
+        this.overview = Overview.of(assessed);
     }
 
     /** Returns what the report presents. */
@@ -106,24 +102,38 @@ public final class CampaignReport {
                         RunLinks.fromWorkingDirectory(assessed.directory().resolve(card.report())));
     }
 
-    /** Returns the first facts of every output, with the largest gaps. The overview has more of them. */
+    /** Returns the first facts of every output, with the largest gaps. */
     Opening opening() {
         Opening whole = Opening.of(result());
         String headline = assessed.headline();
         return new Opening(
-                headline.equals(status()) ? whole.title() : headline.toUpperCase(Locale.ROOT),
-                whole.verdict(),
-                whole.color(),
-                whole.reason(),
-                whole.finding(),
-                gaps(OPENING_GAPS));
+                        headline.equals(status()) ? whole.title() : headline.toUpperCase(Locale.ROOT),
+                        whole.verdict(),
+                        whole.color(),
+                        whole.reason(),
+                        whole.finding(),
+                        gaps())
+                .map(assessed.scope().names()::shorten);
     }
 
-    private List<String> gaps(int most) {
-        List<String> gaps = CampaignGaps.of(assessed.scope().tested(), assessed.runs());
-        return gaps.size() <= most + 1
+    /** Returns the facts that follow the verdict. */
+    List<Banner.Remark> morning() {
+        return Morning.of(assessed, overview);
+    }
+
+    private List<String> gaps() {
+        CampaignScope scope = assessed.scope();
+        List<String> gaps = new ArrayList<>(scope.gaps());
+        if (!scope.lostNodes().isEmpty()) {
+            gaps.addFirst("lost during the campaign: " + (scope.lostNodes().size() == 1 ? "node " : "nodes ")
+                    + String.join(", ", scope.lostNodes()));
+        }
+        if (gaps.isEmpty() && !scope.tested().gaps().isEmpty()) {
+            gaps.add("some rarer cases, which the report lists");
+        }
+        return gaps.size() <= MAX_GAPS + 1
                 ? gaps
-                : Stream.concat(gaps.stream().limit(most), Stream.of(gaps.size() - most + " smaller gaps"))
+                : Stream.concat(gaps.stream().limit(MAX_GAPS), Stream.of(gaps.size() - MAX_GAPS + " more gaps"))
                         .toList();
     }
 
@@ -134,7 +144,7 @@ public final class CampaignReport {
                 : List.of();
     }
 
-    /** Returns the lines that end the console output: the failures, what was missed and the verdict. */
+    /** Returns the lines that end the console output: any failures, and then the verdict with its few facts. */
     public List<String> consoleLines() {
         return CampaignExports.console(this);
     }
@@ -173,26 +183,6 @@ public final class CampaignReport {
 
     ScopeTable scopeTable() {
         return ScopeTable.of(assessed.scope().tested());
-    }
-
-    /** Summarizes in a few sentences what was not tested. */
-    List<String> summarizeUntested() {
-        List<String> clauses = new ArrayList<>();
-        result().assessment()
-                .incompleteReason()
-                .ifPresent(reason -> clauses.add("the campaign is incomplete: " + reason));
-        clauses.addAll(gaps(MAX_GAPS));
-        if (!assessed.scope().lostNodes().isEmpty()) {
-            clauses.add(
-                    "lost during the campaign: " + (assessed.scope().lostNodes().size() == 1 ? "node " : "nodes ")
-                            + String.join(", ", assessed.scope().lostNodes()));
-        }
-        if (assessed.runs().stream().anyMatch(run -> run.request().test().get(TestKey.KEEP_SETTINGS))) {
-            clauses.add("settings other than yours, because of keep-settings");
-        }
-        return clauses.isEmpty()
-                ? List.of("Every guarantee and failure condition that the runs measure was exercised.")
-                : clauses.stream().map(Overview::sentence).toList();
     }
 
     /** A coverage condition, with its total count and the number of runs in which it occurred. */
@@ -246,7 +236,9 @@ public final class CampaignReport {
 
     /** Returns {@code campaign.html}, a self-contained page. */
     public String html() {
-        return Page.withSections("Nightly campaign " + assessed.name() + ": " + assessed.headline(), "campaign", this);
+        String page =
+                Page.withSections("Nightly campaign " + assessed.name() + ": " + assessed.headline(), "campaign", this);
+        return assessed.scope().names().shorten(page, Page::escape);
     }
 
     /** Returns the head of the page. It is never green above a row with harm that a run saw, even an earlier one. */
@@ -257,7 +249,9 @@ public final class CampaignReport {
         return new Banner(
                 new Opening(first.title(), first.verdict(), color, first.reason(), first.finding(), first.gaps()),
                 "Nightly campaign " + assessed.name(),
-                List.of(),
+                morning().stream()
+                        .map(fact -> new Banner.Remark(fact.label() + ":", fact.text(), fact.section()))
+                        .toList(),
                 "",
                 true,
                 false);

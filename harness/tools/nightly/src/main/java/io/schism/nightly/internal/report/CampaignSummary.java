@@ -30,7 +30,7 @@ final class CampaignSummary {
         CampaignScope scope = assessed.scope();
         SummaryFile summary = new SummaryFile(
                 campaign.status(),
-                campaign.reason(),
+                scope.names().shorten(campaign.reason()),
                 assessed.name(),
                 VerdictFormats.stored(assessed.result().assessment()),
                 scope.references(),
@@ -59,7 +59,8 @@ final class CampaignSummary {
                 map(scope.leftOut(), it -> new SummaryFile.LeftOut(it.target(), it.faults(), it.reason())),
                 scope.lostNodes(),
                 map(scope.tested().items(), CampaignSummary::stored),
-                map(scope.upgrades(), answer -> stored(answer, assessed.isComplete())));
+                map(scope.upgrades(), answer -> stored(answer, assessed.isComplete())),
+                assessed.knownBugs());
         return Json.indented(SummaryFile.FORMAT.write(summary)) + "\n";
     }
 

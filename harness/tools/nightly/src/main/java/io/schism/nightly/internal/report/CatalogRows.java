@@ -24,8 +24,7 @@ final class CatalogRows {
     private CatalogRows() {}
 
     /** Returns a row for each bug that can harm a client and that no run has shown, the most harmful first. */
-    static List<Overview.Row> unseen(CampaignReport campaign) {
-        CampaignAssessment assessed = campaign.assessed();
+    static List<Overview.Row> unseen(CampaignAssessment assessed) {
         Set<String> seen = Stream.of(
                         assessed.survey().causes().stream().map(CauseView::id),
                         assessed.unclassified().stream().map(CauseView::id),
@@ -34,7 +33,7 @@ final class CatalogRows {
                 .collect(Collectors.toSet());
         Map<List<String>, List<ListedBug>> groups = assessed.scope().knownBugs().stream()
                 .filter(listed -> !seen.contains(listed.bug().id()))
-                .filter(listed -> listed.harm().filter(ClientHarm.NONE::equals).isEmpty())
+                .filter(ListedBug::mayHarm)
                 .sorted(Comparator.comparing(listed -> listed.harm().orElse(ClientHarm.NONE)))
                 .collect(Collectors.groupingBy(
                         listed -> List.of(listed.bug().id(), listed.action()),
@@ -44,9 +43,9 @@ final class CatalogRows {
     }
 
     /** Returns the row of a cause that was seen. If the catalog lists its bug, it says who must act. */
-    static Overview.Row withActor(Overview.Row row, CampaignReport campaign) {
+    static Overview.Row withActor(Overview.Row row, CampaignAssessment assessed) {
         CauseView cause = row.causes().get(0);
-        return campaign.assessed().scope().knownBugs().stream()
+        return assessed.scope().knownBugs().stream()
                 .filter(listed -> listed.bug().id().equals(cause.id())
                         && listed.bug()
                                 .advice(listed.version())

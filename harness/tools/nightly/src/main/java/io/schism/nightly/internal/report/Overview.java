@@ -9,7 +9,6 @@ import io.schism.nightly.internal.assess.Sighting;
 import io.schism.nightly.internal.assess.Sighting.Exposure;
 import io.schism.nightly.internal.assess.Survey;
 import io.schism.nightly.internal.assess.UpgradeAnswer;
-import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.verdict.Diagnosis;
 import java.util.ArrayList;
@@ -21,35 +20,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The first screen of a campaign, which the page, the console and the Markdown summary share. It answers three
- * questions in at most {@value #MAX_ROWS} rows. Immutable.
+ * The causes that a campaign has found or knows of, as rows, the most urgent first. Immutable.
  *
  * @param upgrades go or no-go? One answer for each target that compares two versions
- * @param news is anything new?
- * @param risks what can hurt a cluster with the user's settings?
- * @param untested what was not tested?
- * @param further the rows that are one click away
+ * @param news what needs the user's attention
+ * @param risks what else runs have shown to hurt a cluster with the user's settings
+ * @param unseen the known bugs that no run has shown
+ * @param lesser the failures that have harmed no client with the user's settings
  */
-record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer untested, List<Answer> further) {
-    static final int MAX_ROWS = 7;
+record Overview(List<Answer> upgrades, List<Row> news, List<Row> risks, List<Row> unseen, List<Fold> lesser) {
+    /** The ids of sections on the page. */
+    static final String RISKS = "risks";
 
-    /** New failures leave this many rows for the second question. */
-    private static final int MIN_RISKS = 3;
+    static final String UNSEEN = "not-seen";
 
-    private static final String RISKS = "risks";
+    /** A heading with sentences. */
+    record Answer(String heading, List<String> sentences) {}
 
-    /** A heading with sentences and rows. */
-    record Answer(String id, String heading, List<String> sentences, List<Row> rows) {
-        /** Returns whether the count of the {@link Overview#further} rows follows this answer. */
-        boolean countsFurther() {
-            return id.equals(RISKS);
-        }
-    }
+    /** Rows that are one click away. */
+    record Fold(String id, String heading, List<Row> rows) {}
 
     /**
      * One cause, or all unexplained causes of one build.
      *
-     * @param tag {@code new}, {@code ongoing} or {@code undecided} for the answer to the first question, {@code not
+     * @param tag {@code new}, {@code ongoing} or {@code undecided} among the news, {@code not
      *     seen} for a bug that only the catalog lists; else empty
      * @param needs a sentence about its faults and settings, and whether it was seen in real time
      * @param action a sentence about what to do
@@ -79,114 +73,65 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
         }
     }
 
-    static Overview of(CampaignReport campaign) {
-        CampaignAssessment assessed = campaign.assessed();
+    static Overview of(CampaignAssessment assessed) {
         Survey survey = assessed.survey();
         List<Row> news = Stream.of(
-                        rowsOf(assessed.regressions(), campaign),
-                        survey.newHarm().stream()
-                                .map(cause -> CatalogRows.withActor(rowOf("new", List.of(cause)), campaign)),
+                        rowsOf(assessed.regressions(), assessed),
                         rowsOf(
                                 assessed.rejected().stream()
                                         .filter(FindingCard::undecided)
                                         .toList(),
-                                campaign),
+                                assessed),
+                        survey.newHarm().stream()
+                                .map(cause -> CatalogRows.withActor(rowOf("new", List.of(cause)), assessed)),
                         assessed.unclassified().stream().map(cause -> rowOf("undecided", List.of(cause))))
                 .flatMap(rows -> rows)
                 .toList();
         List<List<CauseView>> others = collapseUnexplained(survey.causes().stream()
-                .filter(cause -> !cause.newHarm() && !hasCard(cause, campaign))
+                .filter(cause -> !cause.newHarm() && !hasCard(cause, assessed))
                 .toList());
-        List<Row> risks = rowsWith(Exposure.OWN_SETTINGS, others).stream()
-                .map(row -> CatalogRows.withActor(row, campaign))
-                .toList();
-        int shownNews = Math.min(news.size(), MAX_ROWS - Math.min(MIN_RISKS, risks.size()));
-        int shownRisks = Math.min(risks.size(), MAX_ROWS - shownNews);
-        List<Row> unseen = CatalogRows.unseen(campaign);
-        int shownUnseen = Math.min(unseen.size(), MAX_ROWS - shownNews - shownRisks);
-        List<Answer> further = Stream.of(
-                        fold("more-news", "More that is new", news.subList(shownNews, news.size())),
-                        fold("more-risks", "More with your settings", risks.subList(shownRisks, risks.size())),
-                        fold(
-                                "not-seen",
-                                "More known bugs that no run has shown",
-                                unseen.subList(shownUnseen, unseen.size())),
-                        fold(
+        return new Overview(
+                describeUpgrades(assessed.scope().upgrades(), assessed.isComplete()),
+                news,
+                rowsWith(Exposure.OWN_SETTINGS, others).stream()
+                        .map(row -> CatalogRows.withActor(row, assessed))
+                        .toList(),
+                CatalogRows.unseen(assessed),
+                withRows(Stream.of(
+                        new Fold(
                                 "other-settings",
                                 "Seen only with other settings",
                                 rowsWith(Exposure.OTHER_SETTINGS, others)),
-                        fold("no-harm", "No harm to a client seen", rowsWith(Exposure.NO_HARM, others)))
-                .filter(answer -> !answer.rows.isEmpty())
-                .toList();
-        return new Overview(
-                describeUpgrades(assessed.scope().upgrades(), assessed.isComplete()),
-                new Answer("news", "Is anything new?", describeNews(campaign, news), news.subList(0, shownNews)),
-                new Answer(
-                        RISKS,
-                        "What can hurt a cluster with your settings?",
-                        risks.isEmpty() ? List.of(describeNoRisk(campaign, news, unseen)) : List.of(),
-                        Stream.concat(
-                                        risks.stream().limit(shownRisks),
-                                        unseen.stream().limit(shownUnseen))
-                                .toList()),
-                new Answer("untested", "What was not tested?", campaign.summarizeUntested(), List.of()),
-                further);
+                        new Fold("no-harm", "No harm to a client seen", rowsWith(Exposure.NO_HARM, others)))));
+    }
+
+    private static List<Fold> withRows(Stream<Fold> folds) {
+        return folds.filter(fold -> !fold.rows.isEmpty()).toList();
+    }
+
+    /** Returns the rows that are one click away. */
+    List<Fold> folds() {
+        return withRows(Stream.concat(
+                Stream.of(new Fold(UNSEEN, "Known bugs that no run has shown", unseen)), lesser.stream()));
     }
 
     private static List<Answer> describeUpgrades(List<UpgradeAnswer> upgrades, boolean complete) {
         List<Answer> answers = new ArrayList<>();
         for (UpgradeAnswer upgrade : upgrades) {
             answers.add(new Answer(
-                    "upgrade-" + (answers.size() + 1),
                     upgrade.heading() + (upgrades.size() == 1 ? "" : " (" + upgrade.target() + ")"),
-                    upgrade.clauses(complete).stream().map(Overview::sentence).toList(),
-                    List.of()));
+                    upgrade.clauses(complete).stream().map(Overview::sentence).toList()));
         }
         return answers;
     }
 
     /** Returns whether a known bug has a row among the news, because it counts against the same software elsewhere. */
-    private static boolean hasCard(CauseView cause, CampaignReport campaign) {
+    private static boolean hasCard(CauseView cause, CampaignAssessment assessed) {
         return cause.finding().explained()
-                && campaign.assessed().rejected().stream()
+                && assessed.rejected().stream()
                         .map(FindingCard::finding)
                         .anyMatch(found -> found.bug().equals(cause.id())
                                 && found.target().software().equals(cause.software()));
-    }
-
-    private static String describeNoRisk(CampaignReport campaign, List<Row> news, List<Row> unseen) {
-        String found = news.isEmpty() && campaign.assessed().runs().stream().allMatch(CampaignRun::inconclusive)
-                ? "Unknown: no run was conclusive."
-                : "The runs found nothing" + (news.isEmpty() ? "." : " else.");
-        return unseen.isEmpty()
-                ? found
-                : found + " Your version and settings have " + Formats.count(unseen.size(), "known bug")
-                        + " that no run has shown.";
-    }
-
-    private static Answer fold(String id, String heading, List<Row> rows) {
-        return new Answer(id, heading, List.of(), rows);
-    }
-
-    private static List<String> describeNews(CampaignReport campaign, List<Row> news) {
-        CampaignAssessment assessed = campaign.assessed();
-        Survey survey = assessed.survey();
-        List<String> sentences = new ArrayList<>();
-        if (news.isEmpty() && assessed.runs().stream().allMatch(CampaignRun::inconclusive)) {
-            sentences.add("Unknown: no run was conclusive.");
-        } else if (news.isEmpty()) {
-            int accepted = assessed.accepted().size();
-            sentences.add("No failure counts against a tested build"
-                    + (accepted == 0 ? "." : "; the baseline accepts " + Formats.count(accepted, "kind") + "."));
-            if (survey.compared() && survey.hasOld() && survey.firstOn().isEmpty()) {
-                sentences.add("Earlier campaigns saw all of the harm that the old failures did.");
-            }
-        }
-        if (!survey.firstOn().isEmpty()) {
-            sentences.add("This is the first campaign on " + String.join(" and ", survey.firstOn())
-                    + "; the next one will report the harm that this one has not seen.");
-        }
-        return sentences.isEmpty() ? List.of() : List.of(String.join(" ", sentences));
     }
 
     /** Puts the unexplained causes of each build into one group, at the position of the most urgent. */
@@ -265,17 +210,18 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
     }
 
     /** Returns one row for each id, although a known bug has a card for each target. */
-    private static Stream<Row> rowsOf(List<FindingCard> kinds, CampaignReport campaign) {
+    private static Stream<Row> rowsOf(List<FindingCard> kinds, CampaignAssessment assessed) {
         return kinds.stream()
                 .collect(Collectors.groupingBy(FindingCard::id, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .map(alike -> rowOf(alike, campaign));
+                .map(alike -> rowOf(alike, assessed));
     }
 
-    private static Row rowOf(List<FindingCard> alike, CampaignReport campaign) {
+    /** Returns the row of some cards with one id. */
+    static Row rowOf(List<FindingCard> alike, CampaignAssessment assessed) {
         FindingCard kind = alike.get(0);
-        Sighting sighting = new Sighting(campaign.assessed().directory(), kind.representative(), kind.finding());
+        Sighting sighting = new Sighting(assessed.directory(), kind.representative(), kind.finding());
         Diagnosis diagnosis = sighting.finding().diagnosis();
         boolean limit = kind.failure().exceedsLimit();
         return new Row(
@@ -292,9 +238,7 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
                                 sighting.risk(),
                                 sighting,
                                 sighting.realTime() ? "seen in real time" : "seen in lock-step"),
-                diagnosis.advice().isEmpty()
-                        ? "Replay it as the card " + kind.id() + " shows."
-                        : sentence(diagnosis.advice()),
+                diagnosis.advice().isEmpty() ? "Replay it with the command on its card." : sentence(diagnosis.advice()),
                 kind.anchor(),
                 List.of(),
                 "");
@@ -306,21 +250,8 @@ record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer unteste
                 + (clause.endsWith(".") ? "" : ".");
     }
 
-    /** Returns whether any answer has a row. */
+    /** Returns whether a row stands outside of the folds. */
     boolean hasRows() {
-        return Stream.concat(answers().stream(), further.stream()).anyMatch(answer -> !answer.rows.isEmpty());
-    }
-
-    /** Returns the answers, in order. */
-    List<Answer> answers() {
-        return Stream.concat(upgrades.stream(), Stream.of(news, risks, untested))
-                .toList();
-    }
-
-    /** Counts the {@link #further} rows in one line; empty if there are none. */
-    String describeFurther() {
-        return further.stream()
-                .map(answer -> answer.heading + ": " + answer.rows.size() + ".")
-                .collect(Collectors.joining(" "));
+        return !news.isEmpty() || !risks.isEmpty();
     }
 }

@@ -64,9 +64,9 @@ final class EntryCanaries {
                 }
                 return shipped && bug.reproducerFile().isPresent()
                         ? playSchedule(bug, options)
-                        : stays(bug, "unverified: it has no reproducer");
+                        : stays(bug, "there is no reproducer to check that");
             } catch (EnvironmentException | RunStoreException | InputException e) {
-                return stays(bug, "unverified: " + e.getMessage());
+                return stays(bug, "its reproducer could not run: " + e.getMessage());
             }
         });
     }
@@ -82,7 +82,7 @@ final class EntryCanaries {
         RunReproducer test =
                 RunReproducer.untrusted(bug.reproducer().orElseThrow().without(TestKey.BINARY));
         if (test.test().isScripted()) {
-            return stays(bug, "unverified: its reproducer is not a real-time test");
+            return stays(bug, "its reproducer is not a real-time test");
         }
         if (!shipped) {
             test.validate(options);
@@ -101,7 +101,7 @@ final class EntryCanaries {
             KnownBug bug, Replayer.Recording recording, int passes, Duration cost, Replayer.Options options) {
         String runs = Formats.count(passes, "run");
         if (cost.multipliedBy(passes).compareTo(allowance) > 0) {
-            return stays(bug, "unverified: the budget is too short for " + runs + " of its reproducer");
+            return stays(bug, "the budget is too short for " + runs + " of its reproducer");
         }
 
         progress.accept("playing the reproducer of " + bug.id() + ", to see whether this build still has that bug");
@@ -114,10 +114,10 @@ final class EntryCanaries {
                 TrialSeries.MAX_INCONCLUSIVE);
         series.playUntil(tally -> tally.failed() > 0 || tally.passed() == passes);
         if (series.tally().failed() > 0) {
-            return stays(bug, "because its reproducer still fails");
+            return stays(bug, "its reproducer still fails");
         }
         if (series.tally().passed() < passes) {
-            return stays(bug, "unverified: only " + series.tally().passed() + " of " + runs + " passed");
+            return stays(bug, "too few runs of its reproducer were conclusive to check that");
         }
         String evidence = "the entry has lapsed: its reproducer passed in " + runs + ", so this is another bug";
         progress.accept(bug.id() + ": " + evidence);
@@ -131,7 +131,7 @@ final class EntryCanaries {
     }
 
     private Optional<ReferenceEvidence> stays(KnownBug bug, String why) {
-        progress.accept("the entry " + bug.id() + " stays, " + why);
+        progress.accept("assuming that this build still has " + bug.id() + ": " + why);
         return Optional.empty();
     }
 

@@ -44,7 +44,7 @@ class NightlyAcceptCommandTest {
     void campaignFailsUntilEveryViolationIsAccepted() {
         CommandRun red = merge("--baseline", "builtin:known-bugs");
         assertThat(red.exit()).as(red.err()).isOne();
-        assertThat(red.out()).containsOnlyOnce("NEW  ").contains("accepted  etcd-leases-after-pause");
+        assertThat(red.out()).containsOnlyOnce("NEW  ").contains("It accepts etcd-leases-after-pause");
         String id = red.out().replaceFirst("(?s).*nightly accept (\\S+) .*", "$1");
 
         CommandRun accept = accept(id + " --reason reported --issue https://example.com/7 --until 2999-01-01");

@@ -129,7 +129,7 @@ class CampaignBudgetTest {
     void namesASearchThatDidNotFit() {
         campaign.budget = Duration.ofSeconds(50);
 
-        assertThat(runHealthy().consoleLines()).anyMatch(line -> line.matches("  .*[lL]ock-step\\."));
+        assertThat(runHealthy().consoleLines()).anyMatch(line -> line.contains("no search in lock-step ran"));
     }
 
     @Test

@@ -55,8 +55,8 @@ class CampaignScopeTest {
         CampaignReport report = runHealthy();
 
         String title = "VALID without message faults and Raft";
-        assertThat(report.consoleLines()).last().asString().startsWith(title);
-        assertThat(untested(report).get(0)).isEqualTo("  Message faults and Raft's rules (" + TLS + ").");
+        assertThat(report.consoleLines()).first().asString().startsWith(title);
+        assertThat(untested(report)).contains("message faults and Raft's rules could not be tested (" + TLS + ")");
         for (String file : List.of("summary.md", "junit.xml", "campaign.html")) {
             assertThat(read(file)).contains(title, TLS);
         }
@@ -65,7 +65,7 @@ class CampaignScopeTest {
     }
 
     @Test
-    void namesTheWorkloadsAndFaultsThatNeverRanAndTheBugsThatWereAvoided() {
+    void namesTheGapsPlainlyAndLeavesInternalNamesToTheWholeScope() {
         campaign.workloads = List.of("register", "set", "lease");
         runsHave(ScopeItem.leftOut(Kind.GUARANTEE, "etcd-22209", Cause.EXCUSED, "avoided-bug"));
 
@@ -73,16 +73,17 @@ class CampaignScopeTest {
 
         assertThat(report.verdict()).isEqualTo(Verdict.VALID);
         assertThat(untested(report))
-                .containsSubsequence(
-                        "  Workloads set and lease (2 of 3 in the plan).",
-                        "  Fault kill (1 of 1 in the plan).",
-                        "  Guarantee etcd-22209 (avoided-bug).");
+                .contains("No member was killed or paused; ", "; locks, leases and watches were not used")
+                .doesNotContain("etcd-22209", "2 of 3");
+        assertThat(report.html()).contains("etcd-22209", "avoided-bug", "<td>lease");
     }
 
     @Test
     void addsUpTheCasesOfRunsBeforeAndAfterResuming() {
         runsCheck(Guarantee.of("expiry", 0), Guarantee.of("order", 2));
-        assertThat(untested(runHealthy())).contains("  Guarantee expiry.");
+        assertThat(runHealthy().result().scope().gaps())
+                .extracting(ScopeItem::id)
+                .contains("expiry");
 
         campaign.plannedRuns = 2;
         runsCheck(Guarantee.of("expiry", 3), Guarantee.of("order", 0));
@@ -142,7 +143,7 @@ class CampaignScopeTest {
 
         matrix("waive: [raft-rules]");
         campaign.plannedRuns = 2;
-        assertThat(runHealthy().consoleLines()).last().asString().startsWith("VALID without Raft's rules");
+        assertThat(runHealthy().consoleLines()).first().asString().startsWith("VALID without Raft's rules");
     }
 
     @Test
@@ -165,7 +166,7 @@ class CampaignScopeTest {
 
         matrix("waive: [disk-faults]");
         campaign.plannedRuns = 2;
-        assertThat(runHealthy().consoleLines()).last().asString().startsWith("VALID without disk faults");
+        assertThat(runHealthy().consoleLines()).first().asString().startsWith("VALID without disk faults");
     }
 
     @ParameterizedTest
@@ -173,7 +174,7 @@ class CampaignScopeTest {
     void blamesTheMachineForMissingDisksUnlessNoCauseIsStored(boolean stored) {
         campaign.leftOut = Map.of("disk:a", "no snapshots", "power@all", "no FUSE");
         campaign.causes = stored ? Map.of("disk:a", Cause.TARGET, "power@all", Cause.MACHINE) : Map.of();
-        assertThat(runHealthy().consoleLines()).last().asString().startsWith("VALID without disk faults");
+        assertThat(runHealthy().consoleLines()).first().asString().startsWith("VALID without disk faults");
 
         assertThat(CampaignTarget.read(campaign.directory().path()))
                 .singleElement()
@@ -211,7 +212,7 @@ class CampaignScopeTest {
 
         campaign.name = "2027-01-02";
 
-        assertThat(runHealthy().consoleLines()).last().asString().startsWith("VALID without disk faults");
+        assertThat(runHealthy().consoleLines()).first().asString().startsWith("VALID without disk faults");
     }
 
     @Test
@@ -240,12 +241,14 @@ class CampaignScopeTest {
 
     @Test
     void listsTheKnownBugsOfTheVersionAndSettingsThatNoRunHasShown() throws IOException {
-        List<String> lines = runHealthy().consoleLines();
+        assertThat(runHealthy().consoleLines())
+                .filteredOn(line -> line.startsWith("known bugs"))
+                .hasSize(1);
 
-        assertThat(lines.stream().filter(line -> line.contains("NOT SEEN")))
+        assertThat(read("summary.md").lines().filter(line -> line.contains("NOT SEEN")))
                 .first()
                 .asString()
-                .startsWith("  Data loss");
+                .startsWith("| Data loss");
         assertThat(read("summary.md").lines().filter(line -> line.contains("etcd-early-progress")))
                 .singleElement()
                 .asString()
@@ -295,8 +298,10 @@ class CampaignScopeTest {
         return Files.readString(campaign.directory().path().resolve(file));
     }
 
-    private static List<String> untested(CampaignReport report) {
-        List<String> lines = report.consoleLines();
-        return lines.subList(lines.indexOf("What was not tested?") + 1, lines.size());
+    private static String untested(CampaignReport report) {
+        return report.consoleLines().stream()
+                .filter(line -> line.startsWith("not tested"))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -60,7 +60,7 @@ class RehearsingCampaignTest {
         CampaignReport report = campaign(Duration.ofMinutes(10), "").run(_ -> List.of(SampleRuns.LOST));
 
         assertThat(faults(report)).containsExactly(WITHOUT_FAULTS.id());
-        assertThat(report.consoleLines().getLast()).startsWith("NO-GO ").contains("failed without faults");
+        assertThat(report.consoleLines()).anyMatch(line -> line.matches("NO-GO .*failed without faults.*"));
     }
 
     @Test

@@ -137,8 +137,8 @@ class SimulatedCampaignTest {
         assertThat(campaign.lines)
                 .containsOnlyOnce("not available: disk faults on " + SimulatedCampaign.TARGET + " (no FUSE)");
         assertThat(report.consoleLines())
-                .contains("  Disk faults (no FUSE).")
-                .last()
+                .anyMatch(line -> line.contains("disk faults could not be tested (no FUSE)"))
+                .first()
                 .asString()
                 .startsWith("VALID without disk faults  ");
         assertThat(report.html()).contains("no FUSE");

@@ -390,7 +390,7 @@ class RehearsalTest {
 
     private void assertOpensWith(String title, CampaignReport report) throws IOException {
         List<String> outputs = outputs(report);
-        assertThat(report.consoleLines().getLast()).startsWith(title + " ");
+        assertThat(report.consoleLines()).anyMatch(line -> line.startsWith(title + " "));
         assertThat(outputs.get(1)).containsIgnoringCase("tonight: " + title + "<");
         assertThat(outputs.get(2).lines().findFirst().orElseThrow().replace("\\", ""))
                 .contains(" " + title + ":");

@@ -255,9 +255,9 @@ class RunChooserTest {
         assertThat(target.apply("no /dev/fuse").allowsTargetedFaults()).isTrue();
         assertThat(target.apply(CampaignTarget.NOT_SELECTED).allowsTargetedFaults())
                 .isFalse();
-        assertThat(CampaignTarget.describeLeftOut(List.of(target.apply("no /dev/fuse"))))
+        assertThat(CampaignTarget.describeLeftOut(List.of(target.apply("no /dev/fuse")), List.of()))
                 .containsExactly(new CampaignScope.LeftOut("a", List.of("disk", "power"), "no /dev/fuse"));
-        assertThat(CampaignTarget.describeLeftOut(List.of(target.apply(CampaignTarget.NOT_SELECTED))))
+        assertThat(CampaignTarget.describeLeftOut(List.of(target.apply(CampaignTarget.NOT_SELECTED)), List.of()))
                 .contains(new CampaignScope.LeftOut(
                         "a",
                         List.of("targeted"),

@@ -124,10 +124,14 @@ class CampaignReportTest {
         assertThat(night(21, "C", false).assessed().fixed())
                 .as("the same build passed by chance")
                 .isEmpty();
-        assertThat(night(22, "D", false).consoleLines())
-                .contains("FIXED  " + first.id()
-                        + "  linearizability (stale-read) on etcd, local: not seen in one repeat of its run on D;"
-                        + " last bad build C");
+        assertThat(List.of(night(22, "D", false))).allSatisfy(fixed -> {
+            assertThat(fixed.consoleLines())
+                    .anyMatch(line -> line.matches("(?i)changed +" + first.id() + " fixed, .*"));
+            assertThat(fixed.html())
+                    .contains(first.id()
+                            + "  linearizability (stale-read) on etcd, local: not seen in one repeat of its run on D;"
+                            + " last bad build C");
+        });
         assertThat(night(23, "E", false).assessed().fixed()).isEmpty();
         assertThat(night(24, "F", true).assessed().kinds().get(0).card().build())
                 .isEqualTo("F; the first bad one; last good E");

@@ -84,8 +84,7 @@ class GateTest {
 
         assertThat(gate.label(gate.decide(seen).get(0), seen)).isEqualTo("lease-bug");
         assertThat(gate.label(gate.decide(newer).get(0), newer)).isEqualTo("lease-bug (known up to 3.7.5)");
-        assertThat(report().consoleLines())
-                .anyMatch(line -> line.startsWith("accepted  lease-bug (known up to 3.7.5)"));
+        assertThat(report().consoleLines()).anyMatch(line -> line.contains("It accepts lease-bug (known up to 3.7.5)"));
     }
 
     @Test
@@ -116,7 +115,12 @@ class GateTest {
         add(2, "", LEASE, LOST);
 
         assertResults(1, "invalid", "valid", "valid");
-        assertThat(report().consoleLines().get(0))
+        assertThat(report().consoleLines().subList(0, 3))
+                .satisfiesExactly(
+                        harm -> assertThat(harm).startsWith("Data loss in etcd"),
+                        cause -> assertThat(cause).startsWith("cause "),
+                        action -> assertThat(action).startsWith("to do "));
+        assertThat(report().consoleLines().get(3))
                 .startsWith("NEW  " + LOST_ID + "  store on " + ETCD + ": lost-write");
         assertThat(report().assessed().toShrink()).containsOnlyKeys(LOST_ID);
         assertThat(CampaignJunit.of(report())).contains("<failure message=\"" + LOST_ID + ": Lost write.\"");
@@ -167,7 +171,7 @@ class GateTest {
 
         assertResults(1, "invalid", "valid", "valid");
         assertThat(report().consoleLines())
-                .contains("baseline  " + LOST_ID + " expired on 2026-12-16 and still occurs");
+                .anyMatch(line -> line.contains("entry " + LOST_ID + " expired on 2026-12-16 and still occurs"));
     }
 
     @Test
@@ -287,7 +291,7 @@ class GateTest {
     void failureIsUnknownUntilTheReferenceHasDecided() {
         CampaignRun run = compared(1, ReferenceEvidence.Sampled.PENDING, LOST);
         assertResults(2, "unknown", "valid", "unknown");
-        assertThat(report().consoleLines().get(0)).startsWith("UNDECIDED  " + LOST_ID);
+        assertThat(report().consoleLines().get(3)).startsWith("UNDECIDED  " + LOST_ID);
 
         campaign.update(run.withComparison(List.of(LOST), trials(5, 0)));
 
@@ -301,7 +305,7 @@ class GateTest {
         compared(1, trials(4, 4), LOST);
         assertThat(report().verdict()).isEqualTo(Verdict.VALID);
         assertThat(report().consoleLines())
-                .last()
+                .first()
                 .isEqualTo("ACCEPTED  no new failure in 1 run, but 1 possible new bug of the reference");
         assertThat(CampaignSummary.of(report())).contains("\n  \"verdict\" : \"accepted\"");
 
@@ -390,7 +394,7 @@ class GateTest {
                 .extracting(Assessment.Row::verdict)
                 .containsExactly(safety, limits, completeness);
         assertThat(report.verdict().id()).isEqualTo(verdict);
-        boolean harmful = !report.overview().risks().rows().isEmpty();
+        boolean harmful = !report.overview().risks().isEmpty();
         assertThat(report.html())
                 .contains("class=\"verdict " + (exitCode == 0 && harmful ? "unknown" : verdict) + "\"");
         assertThat(CampaignSummary.of(report)).contains("\n  \"verdict\" : \"" + verdict + "\"");

@@ -9,6 +9,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.assess.CauseView;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.ListedBug;
 import io.schism.nightly.internal.report.Overview.Row;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
@@ -29,6 +30,8 @@ import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -55,6 +58,7 @@ class SurveyTest {
     private int number;
     private String software = "etcd 3.7.5";
     private boolean failsOnNewHarm;
+    private List<ListedBug> catalog = List.of();
 
     @BeforeEach
     void startNight() {
@@ -76,15 +80,12 @@ class SurveyTest {
 
         Overview overview = report().overview();
 
-        assertThat(overview.risks().rows())
-                .extracting(Row::title)
-                .containsExactly("lost", "partitioned", "parked", "crash");
-        assertThat(overview.risks().rows().get(1).needs())
+        assertThat(overview.risks()).extracting(Row::title).containsExactly("lost", "partitioned", "parked", "crash");
+        assertThat(overview.risks().get(1).needs())
                 .isEqualTo("Needs an election, lost or delayed messages; seen only in lock-step.");
-        assertThat(overview.describeFurther())
-                .isEqualTo("Seen only with other settings: 1. No harm to a client seen: 1.");
-        assertThat(report().html()).containsSubsequence(overview.describeFurther(), "What was not tested?");
-        assertThat(overview.further().get(0).rows())
+        assertThat(report().html())
+                .containsSubsequence("Seen only with other settings: 1", "No harm to a client seen: 1");
+        assertThat(overview.lesser().get(0).rows())
                 .extracting(Row::action)
                 .containsExactly("Shrinking could not remove segment=64B.");
     }
@@ -104,7 +105,7 @@ class SurveyTest {
                         "",
                         diagnosis));
 
-        Row first = report().overview().risks().rows().get(0);
+        Row first = report().overview().risks().get(0);
 
         assertThat(first.harm()).isEqualTo("Data loss");
         assertThat(first.needs()).contains("the runs saw only a broken Raft rule");
@@ -117,7 +118,7 @@ class SurveyTest {
         search(found(lease.bug(), Anomaly.LOCK_HELD_TWICE, needs(Need.PAUSE)));
         search(found(lease.bug(), BROKEN_RULE, needs()));
 
-        List<Row> rows = report().overview().risks().rows();
+        List<Row> rows = report().overview().risks();
 
         assertThat(rows).hasSize(1);
         assertThat(rows.get(0).needs()).isEqualTo("Needs a paused node; seen in real time.");
@@ -133,13 +134,13 @@ class SurveyTest {
     void unshrunkFailureMayHurtAnyClusterUntilOneWithItsSettingsIsShrunk() {
         Map<String, String> tiny = Map.of("segment", "64B");
         search(found("bug", Anomaly.LOST_WRITE, new Needs(List.of(Need.PAUSE), tiny, false)));
-        assertThat(report().overview().risks().rows()).hasSize(1);
+        assertThat(report().overview().risks()).hasSize(1);
 
         search(found("bug", Anomaly.LOST_WRITE, new Needs(List.of(), tiny, true)));
-        assertThat(report().overview().risks().rows()).isEmpty();
+        assertThat(report().overview().risks()).isEmpty();
 
         search(found("bug", Anomaly.LOST_WRITE, new Needs(List.of(Need.PAUSE), Map.of(), false)));
-        assertThat(report().overview().risks().rows()).hasSize(1);
+        assertThat(report().overview().risks()).hasSize(1);
     }
 
     @Test
@@ -152,7 +153,7 @@ class SurveyTest {
                 found("known", Anomaly.WRITE_APPLIED_TWICE, retry));
         search(found("", Anomaly.of("duplicate-elements"), retry));
 
-        List<Row> rows = report().overview().risks().rows();
+        List<Row> rows = report().overview().risks();
 
         assertThat(rows)
                 .extracting(Row::title)
@@ -174,11 +175,11 @@ class SurveyTest {
         CampaignReport report = report();
 
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report.overview().news().rows())
+        assertThat(report.overview().news())
                 .extracting(row -> row.chip() + " " + row.title())
                 .containsExactly("invalid Lost write", "invalid Crash");
-        assertThat(report.overview().risks().rows()).hasSize(Overview.MAX_ROWS - 2);
-        assertThat(report.html()).contains("bug-19", "More with your settings: 15");
+        assertThat(report.overview().risks()).hasSize(20);
+        assertThat(report.html()).contains("bug-19", "The report lists 19 more");
     }
 
     @Test
@@ -186,29 +187,17 @@ class SurveyTest {
         search(found("", BROKEN_RULE, needs()), found("loss", Anomaly.LOST_WRITE, needs()));
 
         assertThat(report().result().findings().get(0))
-                .isEqualTo(report().overview()
-                        .risks()
-                        .rows()
-                        .get(0)
-                        .causes()
-                        .get(0)
-                        .finding());
+                .isEqualTo(report().overview().risks().get(0).causes().get(0).finding());
     }
 
     @Test
-    void allOutputsAskTheThreeQuestionsInOrder() {
+    void allOutputsHaveTheSameFactsInOrder() {
         search(found("<b>bug</b>", Anomaly.STALE_READ, needs()));
         CampaignReport report = report();
 
         assertThat(List.of(report.html(), CampaignExports.markdown(report), String.join("\n", report.consoleLines())))
                 .allSatisfy(text -> assertThat(text)
-                        .containsSubsequence(
-                                "Is anything new?",
-                                "This is the first campaign on etcd",
-                                "What can hurt a cluster with your settings?",
-                                "Stale read",
-                                "Upgrade to 3.7.9",
-                                "What was not tested?"));
+                        .containsSubsequence("This is the first night on etcd", "Stale read", "Upgrade to 3.7.9"));
         assertThat(report.html()).doesNotContain("<b>bug</b>").contains("./runs/explore/1/old.schedule");
     }
 
@@ -232,20 +221,56 @@ class SurveyTest {
         startNight();
         search(found("reads", Anomaly.of("G-single-item-realtime"), needs()), found("", BROKEN_RULE, needs()));
         assertThat(report().assessed().survey().newHarm()).isEmpty();
-        assertThat(report().html()).contains("Earlier campaigns saw all of the harm");
+        assertThat(report().html()).contains("No new failure since 2027-01-05");
 
         search(found("acks", Anomaly.LOST_WRITE, needs(Need.STALLED_THREAD)));
 
         assertThat(report().reason()).isEqualTo("harm that no earlier campaign saw, in etcd 3.7.5: acks");
         assertThat(report().verdict()).isEqualTo(Verdict.VALID);
         assertThat(report().html()).contains("class=\"verdict unknown\"");
-        assertThat(report().overview().news().rows()).extracting(Row::harm).containsExactly("Data loss");
+        assertThat(report().overview().news()).extracting(Row::harm).containsExactly("Data loss");
 
         failsOnNewHarm = true;
 
         assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(CampaignJunit.of(report())).contains("<failure message=\"harm that no earlier campaign saw");
         assertThat(CampaignExports.prometheus(report())).contains("schism_campaign_new_harm 1");
+    }
+
+    @Test
+    void knownBugThatAnEarlierNightListedAsNotSeenIsNotNew() throws IOException {
+        failsOnNewHarm = true;
+        catalog = List.of(listed("reads", "stale-read"));
+        search();
+        report().write();
+        CampaignDirectory first = campaign;
+        startNight();
+        search(found("reads", Anomaly.STALE_READ, needs()));
+
+        assertThat(report().overview().news()).isEmpty();
+        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(CampaignExports.prometheus(report())).contains("schism_campaign_new_harm 0");
+
+        Files.delete(first.path().resolve("summary.json"));
+        assertThat(report().overview().news()).isEmpty();
+    }
+
+    @Test
+    void knownBugIsNewIfNoEarlierNightListedItOrItsHarm() {
+        catalog = List.of(listed("reads", "stale-read"));
+        search();
+        report().write();
+        startNight();
+        catalog = List.of(listed("reads", "stale-read"), listed("acks", "lost-write"));
+        search(found("reads", Anomaly.LOST_WRITE, needs()), found("acks", Anomaly.LOST_WRITE, needs()));
+
+        assertThat(report().assessed().survey().newHarm())
+                .extracting(CauseView::id)
+                .containsExactlyInAnyOrder("reads", "acks");
+    }
+
+    private static ListedBug listed(String id, String anomaly) {
+        return new ListedBug(KnownBug.of(id, id).with("leads-to", anomaly), "3.7.5");
     }
 
     @Test
@@ -305,7 +330,7 @@ class SurveyTest {
                 "",
                 loss.diagnosis()));
 
-        assertThat(report().overview().news().rows()).extracting(Row::harm).containsExactly("Stale read");
+        assertThat(report().overview().news()).extracting(Row::harm).containsExactly("Stale read");
     }
 
     @Test
@@ -357,7 +382,8 @@ class SurveyTest {
             staleRead("local", evidence);
 
             Overview overview = report().overview();
-            overview.answers().forEach(answer -> rows.addAll(answer.rows()));
+            rows.addAll(overview.news());
+            rows.addAll(overview.risks());
             assertThat(report().html()).doesNotContain("not in this campaign", "saw only");
         }
 
@@ -386,7 +412,8 @@ class SurveyTest {
         staleRead("ssh", OLD);
 
         assertThat(report().assessed().rejected()).hasSize(2);
-        assertThat(report().overview().answers()).flatMap(Overview.Answer::rows).hasSize(1);
+        assertThat(report().overview().news()).hasSize(1);
+        assertThat(report().overview().risks()).isEmpty();
     }
 
     @Test
@@ -511,7 +538,7 @@ class SurveyTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                SampleRuns.scope(Optional.empty(), List.of()),
+                SampleRuns.scope(Optional.empty(), List.of(), catalog),
                 new Gate(Baseline.EMPTY, TODAY, 5, failsOnNewHarm));
     }
 }

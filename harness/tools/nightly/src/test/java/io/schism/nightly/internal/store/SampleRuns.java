@@ -4,6 +4,8 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.assess.CampaignScope;
+import io.schism.nightly.internal.assess.ListedBug;
+import io.schism.nightly.internal.assess.TargetNames;
 import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
@@ -49,7 +51,23 @@ public final class SampleRuns {
     }
 
     public static CampaignScope scope(Optional<String> missing, List<CampaignScope.LeftOut> leftOut) {
-        return new CampaignScope(missing, Scope.EMPTY, List.of(), leftOut, List.of(), List.of(), List.of(), List.of());
+        return scope(missing, leftOut, List.of());
+    }
+
+    /** Returns such a scope with known bugs. */
+    public static CampaignScope scope(
+            Optional<String> missing, List<CampaignScope.LeftOut> leftOut, List<ListedBug> bugs) {
+        return new CampaignScope(
+                missing,
+                Scope.EMPTY,
+                List.of(),
+                leftOut,
+                List.of(),
+                bugs,
+                List.of(),
+                List.of(),
+                TargetNames.NONE,
+                List.of());
     }
 
     /** Returns the result that a line with these keys stands for. */

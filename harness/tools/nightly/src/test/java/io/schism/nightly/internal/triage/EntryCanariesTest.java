@@ -65,9 +65,9 @@ final class EntryCanariesTest {
         assertThat(canaries.lapse("b", hostile, false, options(List.of()))).isEmpty();
         assertThat(canaries.lapse("c", KnownBug.of("bare", "reported"), true, options(List.of())))
                 .isEmpty();
-        assertThat(progress.get(0)).contains("unverified", "budget is too short");
-        assertThat(progress.get(1)).contains("unverified", "could name a program");
-        assertThat(progress.get(2)).contains("unverified", "no reproducer");
+        assertThat(progress.get(0)).contains("assuming that this build still has", "budget is too short");
+        assertThat(progress.get(1)).contains("assuming that this build still has", "could name a program");
+        assertThat(progress.get(2)).contains("assuming that this build still has", "no reproducer");
     }
 
     private Replayer.Options options(List<String> schism) {
