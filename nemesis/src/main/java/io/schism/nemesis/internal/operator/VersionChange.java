@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import io.schism.nemesis.spi.family.HealthWait;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.VersionOrder;
 import io.schism.nemesis.FaultException;
@@ -164,17 +165,17 @@ final class VersionChange {
                         node,
                         (same, member) -> member.servingAt().isPresent()
                                 ? member
-                                : new Member(member.node(), member.stoppedAt(), OptionalLong.of(run.now()))));
+                                : new Member(member.node(), member.stoppedAt(), OptionalLong.of(run.now()))), () -> false);
         switch (result) {
             case HealthWait.Healthy _ -> obstacle = "";
             case HealthWait.Interrupted(String reason) -> giveUp(Outcome.INCOMPLETE, reason);
-            case HealthWait.Stalled(List<Node> nodes, Duration waited) -> {
+            case HealthWait.Stalled stalled -> {
                 // Before the first node, the cluster is left to the check of the run's recovery.
                 boolean failed =
-                        !members.isEmpty() && controls.sharedBuilds().referee().stalled(nodes, waited);
+                        !members.isEmpty() && controls.sharedBuilds().referee().stalled(stalled.nodes(), stalled.waited());
                 giveUp(
                         failed ? Outcome.FAILED : Outcome.INCOMPLETE,
-                        (nodes.isEmpty() ? "the cluster was not healthy" : Node.names(nodes) + " did not serve")
+                        stalled.describe()
                                 + (obstacle.isEmpty() ? "" : " (" + obstacle + ")"));
             }
         }

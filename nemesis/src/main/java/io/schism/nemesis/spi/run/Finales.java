@@ -14,7 +14,7 @@ final class Finales {
     /** The faults that end the run or that change builds. */
     private final List<Entry> entries = new CopyOnWriteArrayList<>();
 
-    private volatile boolean skipped;
+    private volatile boolean ended;
     private volatile boolean complete;
 
     private record Entry(FaultRun run, boolean endsRun, boolean followsUpgrade) {
@@ -44,8 +44,13 @@ final class Finales {
     /** Records a fault that gets no thread. */
     void skip(PlannedFault fault) {
         if (fault.get(PlannedFault.ENDS_RUN)) {
-            skipped = true;
+            end();
         }
+    }
+
+    /** Ends the run, whatever its faults still do. */
+    void end() {
+        ended = true;
     }
 
     /** Records that the plan has no further faults. */
@@ -54,7 +59,7 @@ final class Finales {
     }
 
     boolean over() {
-        return skipped || entries.stream().anyMatch(entry -> entry.endsRun && entry.run.ended()) || stranded();
+        return ended || entries.stream().anyMatch(entry -> entry.endsRun && entry.run.ended()) || stranded();
     }
 
     /** Returns whether a finale waits for a step of an upgrade, although none is active or can still start. */

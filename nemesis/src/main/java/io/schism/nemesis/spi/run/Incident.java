@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
 import java.util.Collection;
@@ -57,12 +58,14 @@ public enum Incident {
         return incidents.stream().sorted().map(Incident::id).collect(Collectors.joining("-", ID + "-", ""));
     }
 
-    /** The inverse of {@link #plan}; empty for the name of another plan. */
-    static List<Incident> inPlan(String name) {
+    /** Returns the faults of the built-in {@link #plan} with a name; empty for any other plan. */
+    public static Optional<FaultSource> source(String plan, FaultCatalog catalog) {
         List<Incident> named = Stream.of(values())
-                .filter(each -> List.of(name.split("-")).contains(each.id))
+                .filter(each -> List.of(plan.split("-")).contains(each.id))
                 .toList();
-        return plan(named).equals(name) ? named : List.of();
+        return !named.isEmpty() && plan(named).equals(plan)
+                ? Optional.of(new IncidentFaults(catalog, named))
+                : Optional.empty();
     }
 
     /** Returns its name in files. */

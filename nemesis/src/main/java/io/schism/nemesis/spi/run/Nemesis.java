@@ -206,6 +206,11 @@ public final class Nemesis implements AutoCloseable {
         return finales.over();
     }
 
+    /** Ends the run, as a fault that {@linkplain PlannedFault#ENDS_RUN ends it} does. Thread-safe. */
+    void finish() {
+        finales.end();
+    }
+
     /** Returns whether a fault that {@link #inject} returned has yet to end. Thread-safe. */
     public boolean active(int id) {
         return releases.containsKey(id);
@@ -227,6 +232,11 @@ public final class Nemesis implements AutoCloseable {
     private synchronized void requestStop() {
         stopping.countDown();
         healAll();
+    }
+
+    /** Keeps the IDs from 1 to {@code last} for the caller. Call this before any fault is injected. */
+    synchronized void reserveIds(int last) {
+        lastId = last;
     }
 
     /** Returns an ID that no other fault of the run has. Thread-safe. */

@@ -1,7 +1,6 @@
 package io.schism.nemesis.spi.run;
 
 import io.schism.base.spi.input.Durations;
-import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.FaultLabel;
@@ -29,16 +28,10 @@ final class RehearsalFaults implements FaultSource {
     /** The load before each change and after the last, so that each build reads what the other has written. */
     private static final Duration LOAD = Duration.ofSeconds(3);
 
-    private static final Duration ASSUMED_ELECTION_TIMEOUT = Duration.ofSeconds(1);
-
-    /** A randomized timeout lasts up to twice as long, and the first vote may be split. */
-    private static final int TIMEOUTS_PER_ELECTION = 4;
-
     private static final String ROLLOUT = "upgrade:rolling";
     private static final String UPGRADE = "upgrade";
     private static final String ROLLBACK = "rollback";
     private static final List<String> ELECTION_FAULTS = List.of("partition", "pause");
-    private static final Trigger NEW_LEADER = new Trigger("role", Map.of("role", "leader", "node", "other"));
 
     private final FaultCatalog catalog;
     private final Rehearsal kind;
@@ -99,25 +92,20 @@ final class RehearsalFaults implements FaultSource {
 
     /** Returns the faults of one change, as far as the cluster can take them. */
     private List<PlannedFault> accompanying(String change, List<String> families, Controls controls, Random random) {
-        ClusterView cluster = controls.cluster();
-        Duration timeout = cluster.electionTimeout().orElse(ASSUMED_ELECTION_TIMEOUT.multipliedBy(cluster.timeScale()));
+        Failover failover = Failover.of(catalog, controls);
         int nodes = controls.nodes().size();
         Trigger mixed = step(change, "serving", 1 + random.nextInt(Math.max(1, nodes - 1)));
-        Optional<Trigger> elected = Optional.of(NEW_LEADER)
-                .filter(event ->
-                        catalog.source(event).unsupportedReason(controls).isEmpty());
-        Duration hold = timeout.multipliedBy(TIMEOUTS_PER_ELECTION);
         Predicate<PlannedFault> supported = fault -> catalog.variant(fault.fault(), fault.variant())
                 .unsupportedReason(fault, controls)
                 .isEmpty();
         Stream<PlannedFault> election = Stream.of("@leader", "@one")
                 .flatMap(target -> families.stream().map(family -> family + target))
-                .map(label -> fault(label, hold, Map.of(), Optional.of(mixed), elected, random))
+                .map(label -> fault(label, failover.hold(), Map.of(), Optional.of(mixed), failover.elected(), random))
                 .filter(supported)
                 .limit(1);
         PlannedFault crash = fault(
                 "kill@one",
-                timeout.dividedBy(2),
+                failover.electionTimeout().dividedBy(2),
                 Map.of(PlannedFault.NODES.name(), Trigger.EVENT_NODE),
                 Optional.of(step(change, "started", 1 + random.nextInt(nodes))),
                 Optional.empty(),

@@ -1,5 +1,6 @@
 package io.schism.core.spi.options;
 
+import io.schism.nemesis.spi.run.Incident;
 import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
@@ -42,9 +43,11 @@ public final class PlanSources {
 
     /** Returns the faults of a built-in plan that has no file, because it is fitted to its cluster. It ends its run. */
     public static Optional<FaultSource> generated(Plugins plugins, FaultPlan plan) {
-        return plan instanceof FaultPlan.Reference(String name) && name.startsWith(TestSpec.BUILTIN)
-                ? Rehearsal.source(name.substring(TestSpec.BUILTIN.length()), plugins.faults())
-                : Optional.empty();
+        if (plan instanceof FaultPlan.Reference(String location) && location.startsWith(TestSpec.BUILTIN)) {
+            String name = location.substring(TestSpec.BUILTIN.length());
+            return Rehearsal.source(name, plugins.faults()).or(() -> Incident.source(name, plugins.faults()));
+        }
+        return Optional.empty();
     }
 
     /** Lifts the default time limit if a fault of the test's plan {@linkplain PlannedFault#ENDS_RUN ends the run}. */

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the time limit of each planned run, so that it can finish within the budget. The first search of a target
- * gets most of a short budget, and leaves time for one real-time run. Thread-safe.
+ * Chooses the time limit of each planned run, so that it can finish within the budget. Most of a short budget goes to a
+ * few long runs in real time, unless the user has changed the build: then the first search gets it. Thread-safe.
  */
 public final class RunSizer {
     /** The time for the setup, the final phase and the checks of a real-time run, until its target has had one. */
@@ -24,8 +24,14 @@ public final class RunSizer {
 
     private static final Duration SHORTEST_TEST = PlannedRun.RANDOM_TIME_LIMIT.plus(TEST_OVERHEAD);
 
-    /** The share of a target's budget for its first search. One long search warms up its JVM only once. */
-    private static final int FIRST_SEARCH_PERCENT = 75;
+    /** The share of a target's budget for its first search. */
+    private static final int FIRST_SEARCH_PERCENT = 10;
+
+    /** The same if there is a change to examine, for which a search finds the most per second. */
+    private static final int FIRST_COMPARISON_PERCENT = 75;
+
+    /** The time that a run of incidents usually takes, until one has been measured. */
+    private static final Duration USUAL_INCIDENTS = Duration.ofMinutes(1);
 
     private static final Duration MIN_FIRST_SEARCH = Duration.ofSeconds(20);
     private static final Duration MAX_FIRST_SEARCH = Duration.ofMinutes(5);
@@ -50,6 +56,9 @@ public final class RunSizer {
      * @param runs the runs of the campaign so far
      */
     public Optional<PlannedRun> fit(PlannedRun planned, List<CampaignRun> runs) {
+        if (planned.incidents()) {
+            return Optional.of(planned).filter(_ -> allowsIncidents(1));
+        }
         if (planned.rehearsal()) {
             return Optional.of(hasTimeForRollback(planned, runs) ? planned : planned.withoutRollback())
                     .filter(_ -> allowsRehearsal(planned, runs));
@@ -63,6 +72,27 @@ public final class RunSizer {
                 .map(sized -> shrinksLong && time.fits(sized.timeLimit().multipliedBy(2))
                         ? sized.withLongShrinking()
                         : sized);
+    }
+
+    /** Returns whether some runs of incidents could finish, if their clusters were as quick as any. */
+    public boolean allowsIncidents(int runs) {
+        return time.fitsWithOverrun(SHORTEST_TEST.multipliedBy(runs));
+    }
+
+    /** Says which budget would have left time for some more runs of incidents. */
+    public String adviceForIncidents(int missing, List<CampaignRun> runs) {
+        Duration each = runs.stream()
+                .filter(CampaignRun::incidents)
+                .map(CampaignRun::duration)
+                .max(Duration::compareTo)
+                .orElse(USUAL_INCIDENTS);
+        long needed = wholeMinutes(time.spent()) + wholeMinutes(each) * missing;
+        return "the ordinary incidents need about " + wholeMinutes(each) + " min per target; use --budget "
+                + Math.max(needed, time.total().toMinutes() + 1) + "m";
+    }
+
+    private static long wholeMinutes(Duration duration) {
+        return Math.ceilDiv(duration.toMillis(), Duration.ofMinutes(1).toMillis());
     }
 
     /**
@@ -88,38 +118,27 @@ public final class RunSizer {
     private Optional<PlannedRun> withTimeLimit(PlannedRun planned, List<CampaignRun> runs) {
         boolean first = plannedOn(planned.target(), runs).isEmpty();
         if (first && planned.exploration()) {
-            PlannedRun search = planned.withTimeLimit(firstSearchLimit(runs));
-            Duration needed = expectedDuration(search, runs);
-            return time.fits(needed) && time.fitsWithOverrun(needed.plus(SHORTEST_TEST))
-                    ? Optional.of(search)
-                    : Optional.empty();
+            return CampaignTarget.named(planned.target(), targets)
+                    .map(target -> planned.withTimeLimit(firstSearchLimit(target, runs)))
+                    .filter(search -> time.fits(expectedDuration(search, runs)));
         }
 
-        Duration available = (first ? shareOfUntestedTarget(runs) : time.left()).minus(overhead(planned, runs));
+        Duration available = (first ? shareOfWaitingTarget(runs, false) : time.left()).minus(overhead(planned, runs));
         PlannedRun sized = planned.withTimeLimit(clamp(
                 available,
                 planned.timeLimit(),
                 planned.lengthenedFor(time.perTarget()).timeLimit()));
         // Any time beyond the planned limit was available, so only that limit can be too long.
         Duration needed = expectedDuration(planned, runs);
-        boolean fits = first ? allowsFirstTest(planned.target(), needed, runs) : time.fits(needed);
+        boolean fits = first ? time.fitsWithOverrun(needed) : time.fits(needed);
         return fits ? Optional.of(sized) : Optional.empty();
-    }
-
-    /**
-     * A search can take a further minute to examine what it found, which must not cost its target the shortest test.
-     */
-    private boolean allowsFirstTest(String target, Duration needed, List<CampaignRun> runs) {
-        boolean searched = CampaignTarget.named(target, targets)
-                .filter(found -> !plannedOn(found.exploredAs(), runs).isEmpty())
-                .isPresent();
-        return (searched && needed.compareTo(SHORTEST_TEST) <= 0)
-                ? time.fitsBeforeDeadline(needed)
-                : time.fitsWithOverrun(needed);
     }
 
     /** Returns whether an inconclusive run can be repeated in full. A shorter retry could pass by testing less. */
     public boolean allowsRetry(PlannedRun attempted, List<CampaignRun> runs) {
+        if (attempted.incidents()) {
+            return allowsIncidents(1);
+        }
         if (attempted.rehearsal()) {
             return allowsRehearsal(attempted, runs);
         }
@@ -132,28 +151,43 @@ public final class RunSizer {
         if (!time.hasTimeForRun(Duration.ZERO)) {
             return 0;
         }
-        Duration search = firstSearchLimit(runs).plus(MIN_OVERHEAD);
-        long unsearched = targets.stream()
-                .filter(target -> target.explores()
-                        && plannedOn(target.exploredAs(), runs).isEmpty())
-                .count();
-        long searches = Math.min(unsearched, time.left().plus(MIN_OVERHEAD).dividedBy(search.plus(SHORTEST_TEST)));
-        Duration rest = time.left().minus(search.multipliedBy(searches));
-        return searches + Math.max(1, rest.dividedBy(time.averageRunDuration()));
+        long count = 0;
+        Duration rest = time.left();
+        for (CampaignTarget target : targets) {
+            if (plannedOn(target.name(), runs).isEmpty() && rest.isPositive()) {
+                count++;
+                rest = rest.minus(SHORTEST_TEST);
+            }
+        }
+        for (CampaignTarget target : targets) {
+            if (awaitsSearch(target, runs) && rest.compareTo(MIN_FIRST_SEARCH.plus(MIN_OVERHEAD)) >= 0) {
+                count++;
+                rest = rest.minus(firstSearchLimit(target, runs)).minus(MIN_OVERHEAD);
+            }
+        }
+        return Math.max(1, count + Math.max(0, rest.dividedBy(time.averageRunDuration())));
     }
 
-    private Duration firstSearchLimit(List<CampaignRun> runs) {
-        Duration wanted = time.perTarget().multipliedBy(FIRST_SEARCH_PERCENT).dividedBy(100);
-        Duration available = shareOfUntestedTarget(runs).minus(MIN_OVERHEAD).minus(SHORTEST_TEST);
+    private Duration firstSearchLimit(CampaignTarget target, List<CampaignRun> runs) {
+        boolean changed = target.builds().hasReference() && !target.unchanged();
+        Duration wanted = time.perTarget()
+                .multipliedBy(changed ? FIRST_COMPARISON_PERCENT : FIRST_SEARCH_PERCENT)
+                .dividedBy(100);
+        Duration available = shareOfWaitingTarget(runs, true).minus(MIN_OVERHEAD);
         return clamp(Collections.min(List.of(wanted, available)), MIN_FIRST_SEARCH, MAX_FIRST_SEARCH);
     }
 
-    /** Divides the remaining time among the targets that have had no real-time run. */
-    private Duration shareOfUntestedTarget(List<CampaignRun> runs) {
-        long untested = targets.stream()
-                .filter(target -> plannedOn(target.name(), runs).isEmpty())
+    /** Divides the remaining time among the targets that lack a real-time run or, if that counts, a search. */
+    private Duration shareOfWaitingTarget(List<CampaignRun> runs, boolean countsSearches) {
+        long waiting = targets.stream()
+                .filter(target ->
+                        plannedOn(target.name(), runs).isEmpty() || (countsSearches && awaitsSearch(target, runs)))
                 .count();
-        return time.left().dividedBy(Math.max(1, untested));
+        return time.left().dividedBy(Math.max(1, waiting));
+    }
+
+    private static boolean awaitsSearch(CampaignTarget target, List<CampaignRun> runs) {
+        return target.explores() && plannedOn(target.exploredAs(), runs).isEmpty();
     }
 
     private static Duration expectedDuration(PlannedRun planned, List<CampaignRun> runs) {
@@ -167,7 +201,7 @@ public final class RunSizer {
         List<CampaignRun> own = plannedOn(planned.target(), runs);
         return own.stream()
                 .skip(Math.max(0, own.size() - RECENT_RUNS))
-                .filter(run -> run.verdict() != null && !run.rehearsal())
+                .filter(run -> run.verdict() != null && !run.endsItself())
                 .flatMap(run -> run.request().test().find(TestKey.TIME_LIMIT).map(run.duration()::minus).stream())
                 .max(Duration::compareTo)
                 .map(longest -> Collections.max(List.of(longest, MIN_OVERHEAD)))

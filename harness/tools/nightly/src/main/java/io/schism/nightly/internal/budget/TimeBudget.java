@@ -160,7 +160,7 @@ public final class TimeBudget {
         List<CampaignRun> runs = campaignDirectory.runs();
         Stream<Duration> recent = runs.stream()
                 .skip(Math.max(0, runs.size() - RECENT_RUNS))
-                .filter(run -> run.verdict() != null && !run.exploration() && !run.rehearsal())
+                .filter(run -> run.verdict() != null && !run.exploration() && !run.endsItself())
                 .map(CampaignRun::duration);
         return Stream.concat(recent, Stream.of(MIN_RUN_DURATION))
                 .max(Duration::compareTo)

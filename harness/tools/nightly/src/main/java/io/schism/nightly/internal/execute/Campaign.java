@@ -50,7 +50,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A campaign: many runs under one time budget, with one verdict. The regression files, the rehearsals of upgrades
- * and the unresolved failures of earlier campaigns come first. Each target then
+ * and the ordinary incidents come first, and then the unresolved failures of earlier campaigns. Each target then
  * gets a search in lock-step, and the combinations of workload and faults that were tested least recently, as adjusted
  * by {@link Steering} and {@link RunSizer}. Part of the budget is reserved for shrinking new failures.
  *
@@ -183,7 +183,7 @@ public final class Campaign {
         this.storedPlan = setup.plan();
         this.earlier = setup.earlier();
         this.targets = storedPlan.targets();
-        this.scopes = new ScopeAssembler(this.matrix, gate, this.campaignDirectory);
+        this.scopes = new ScopeAssembler(this.matrix, gate, this.campaignDirectory, storedPlan.incidents());
         this.resumed = CampaignShard.read(this.campaignDirectory.path())
                 .filter(CampaignShard::resumable)
                 .isPresent();
@@ -274,6 +274,10 @@ public final class Campaign {
             progress.accept(
                     "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
         }
+        int pending = pendingIncidents(plan).size();
+        if (pending > 0 && !time.stopped() && !sizer.allowsIncidents(pending)) {
+            return report(sizer.adviceForIncidents(pending, campaignDirectory.runs()), false);
+        }
         regressions.forEach((purpose, replay) -> {
             if (!completed.contains(purpose) && time.hasTimeForRun(Duration.ZERO)) {
                 executor.executeWithRetry(purpose, replay, gate);
@@ -335,7 +339,7 @@ public final class Campaign {
         cleaner.removeLeakedContainers();
         disk.releaseData();
         disk.enforce();
-        return report(lastRun == 0 ? "" : missing(), time.stopped());
+        return report(lastRun == 0 ? "" : missing(plan), time.stopped());
     }
 
     /** The verdict may be hours away. */
@@ -375,7 +379,7 @@ public final class Campaign {
     }
 
     /** Says why the campaign has not done its work; empty if it has. Its scope decides whether that was enough. */
-    private String missing() {
+    private String missing(CampaignPlan plan) {
         if (time.stopped()) {
             return "the campaign was stopped after " + time.describeElapsed();
         }
@@ -384,6 +388,10 @@ public final class Campaign {
                 .or(() -> Regressions.unproven(regressions, campaignDirectory.runs(), gate));
         if (unproven.isPresent()) {
             return unproven.get();
+        }
+        int pending = pendingIncidents(plan).size();
+        if (pending > 0) {
+            return sizer.adviceForIncidents(pending, campaignDirectory.runs());
         }
         // A campaign that was interrupted just before its end has nothing left to run, but has done its work.
         if (completedRuns == 0 && (!resumed || campaignDirectory.runs().isEmpty())) {
@@ -397,6 +405,16 @@ public final class Campaign {
             return "repeated harness errors made the campaign skip " + Formats.count(skippedRuns, "planned run");
         }
         return "";
+    }
+
+    /** Returns the runs of incidents that this shard is to make and has not. The scope names those past the last run. */
+    private List<Integer> pendingIncidents(CampaignPlan plan) {
+        List<Purpose> attempted =
+                campaignDirectory.runs().stream().map(CampaignRun::purpose).toList();
+        return plan.requiredIncidents(isShort()).stream()
+                .filter(number -> number <= planOptions.maxRuns() && planOptions.includes(number))
+                .filter(number -> !attempted.contains(new Purpose.Planned(number)))
+                .toList();
     }
 
     private CampaignScope scope(String missing) {

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.execute;
 
+import io.schism.nightly.internal.store.IncidentOutages;
 import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
@@ -117,6 +118,13 @@ record FinishedRun(
                     upgrade.to(),
                     run.readFaults(),
                     AvailabilityMetrics.in(result.map(Observed::checks).orElse(null)))));
+        }
+        if (planned.incidents()) {
+            stored.ifPresent(run -> run.readInfo()
+                    .ifPresent(info -> metrics.putAll(IncidentOutages.metrics(
+                            info.nodes(),
+                            run.readFaults(),
+                            AvailabilityMetrics.in(result.map(Observed::checks).orElse(null))))));
         }
         search.map(ReferenceComparison::episodes)
                 .or(() -> searched.map(SearchCounts::episodes))

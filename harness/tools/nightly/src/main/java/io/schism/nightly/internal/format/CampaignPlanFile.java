@@ -1,13 +1,20 @@
 package io.schism.nightly.internal.format;
 
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+import io.schism.results.spi.format.Omissible;
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.json.Json;
 import io.schism.results.spi.format.StoredFormat;
 import java.util.List;
 import java.util.Map;
 
-/** The content of {@code plan.json}. */
-public record CampaignPlanFile(String name, long seed, List<TargetLine> targets, List<Rerun> reruns, History history) {
+/**
+ * The content of {@code plan.json}.
+ *
+ * @param incidents true if the plan opens with the ordinary incidents; null in the plans of builds that had none
+ */
+public record CampaignPlanFile(String name, long seed, List<TargetLine> targets, List<Rerun> reruns, History history, @Omissible @Nullable Boolean incidents) {
     public static final StoredFormat<CampaignPlanFile> FORMAT = StoredFormat.of(CampaignPlanFile.class);
 
     private static final int DIGEST_DIGITS = 12;
@@ -39,6 +46,10 @@ public record CampaignPlanFile(String name, long seed, List<TargetLine> targets,
                         each.target.exploredAs(),
                         each.target.builds()))
                 .toList();
-        return Sha256.ofText(Json.line(List.of(name, seed, choices, reruns, history)), DIGEST_DIGITS);
+        List<Object> parts = new ArrayList<>(List.of(name, seed, choices, reruns, history));
+        if (incidents != null) {
+            parts.add(incidents);
+        }
+        return Sha256.ofText(Json.line(parts), DIGEST_DIGITS);
     }
 }

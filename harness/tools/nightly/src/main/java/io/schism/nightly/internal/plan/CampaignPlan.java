@@ -1,5 +1,10 @@
 package io.schism.nightly.internal.plan;
 
+import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.Random;
+import java.util.Map;
 import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import java.util.ArrayDeque;
@@ -8,8 +13,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The sequence of runs in a campaign: its first {@link Rehearsals}, the unresolved failures of earlier campaigns, and
- * then the choices of {@link RunChooser}.
+ * The sequence of runs in a campaign: its first {@link Rehearsals}, the ordinary incidents of each target, the unresolved
+ * failures of earlier campaigns, and then the choices of {@link RunChooser}. The incidents of a target with an upgrade
+ * come after those failures, so that a campaign that only answers go or no-go can end before them.
  * Deterministic for the same {@link StoredPlan}. Not thread-safe.
  */
 public final class CampaignPlan {
@@ -19,17 +25,50 @@ public final class CampaignPlan {
     private final RunChooser chooser;
     private final Deque<PlannedRun> opening = new ArrayDeque<>();
     private final int openingRuns;
+
+    /** The target of each run of incidents, by its number. */
+    private final Map<Integer, CampaignTarget> incidentRuns = new TreeMap<>();
+
     private int number;
 
     public CampaignPlan(Plugins plugins, StoredPlan stored) {
         this.targets = stored.targets().stream().filter(CampaignTarget::usable).toList();
         this.chooser = new RunChooser(plugins, targets, stored.seed(), stored.history());
         opening.addAll(Rehearsals.opening(plugins, targets, stored.seed()));
-        stored.reruns().forEach(rerun -> rerun.plan(plugins, targets).ifPresent(opening::add));
+        List<PlannedRun> reruns = new ArrayList<>();
+        stored.reruns().forEach(rerun -> rerun.plan(plugins, targets).ifPresent(reruns::add));
+        Map<Boolean, List<CampaignTarget>> byUpgrade = targets.stream()
+                .filter(target -> stored.incidents() && !IncidentRuns.on(target).isEmpty())
+                .collect(Collectors.partitioningBy(target -> target.builds().upgrade() != null));
+        Random random = new Random(stored.seed());
+        byUpgrade.getOrDefault(false, List.of()).forEach(target -> addIncidents(plugins, target, reruns, random));
+        opening.addAll(reruns);
         this.openingRuns = opening.size();
+        byUpgrade.getOrDefault(true, List.of()).forEach(target -> addIncidents(plugins, target, new ArrayList<>(), random));
     }
 
-    /** Returns the number of the rehearsals and the repeated failures with which it opens. */
+    /** Adds the incidents of a target. If they have failed before, their rerun moves here, so that they run once. */
+    private void addIncidents(Plugins plugins, CampaignTarget target, List<PlannedRun> reruns, Random random) {
+        Optional<PlannedRun> rerun = reruns.stream()
+                .filter(run -> run.incidents() && run.target().equals(target.name()))
+                .findFirst();
+        reruns.removeIf(run -> run.incidents() && run.target().equals(target.name()));
+        PlannedRun run = rerun.orElse(
+                PlannedRun.throughIncidents(plugins, target, IncidentRuns.on(target), random.nextInt(1_000_000)));
+        opening.add(run);
+        incidentRuns.put(opening.size(), target);
+        chooser.count(target, run);
+    }
+
+    /** Returns the numbers of the runs of incidents without which the campaign is unknown, in ascending order. */
+    public List<Integer> requiredIncidents(boolean isShort) {
+        return incidentRuns.entrySet().stream()
+                .filter(run -> IncidentRuns.areRequired(run.getValue(), isShort))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the number of the rehearsals, incidents and repeated failures with which it opens. */
     public int openingRuns() {
         return openingRuns;
     }

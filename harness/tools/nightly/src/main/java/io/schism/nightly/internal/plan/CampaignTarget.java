@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.plan;
 
+import io.schism.nemesis.spi.run.Incident;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.TestDefaults;
@@ -184,9 +185,13 @@ public record CampaignTarget(
         if (upgrade != null) {
             lines.add("  upgrade    " + upgrade.describe() + ": rehearsed first, without and then under faults");
         }
+        List<String> incidents = IncidentRuns.on(this).stream().map(Incident::label).toList();
+        if (!incidents.isEmpty()) {
+            lines.add("  incidents  " + String.join(", ", incidents));
+        }
         if (explores()) {
             lines.add(
-                    "  explore    the first and then every fifth run, if the machine and the settings allow lock-step");
+                    "  explore    the second and then every fifth run, if the machine and the settings allow lock-step");
         }
         return lines;
     }
@@ -409,6 +414,9 @@ public record CampaignTarget(
     boolean offers(List<String> labels) {
         if (labels.size() == 1 && Rehearsal.among(labels).isPresent()) {
             return builds.rehearses();
+        }
+        if (labels.equals(List.of(Incident.ID))) {
+            return !IncidentRuns.on(this).isEmpty();
         }
         if (labels.equals(List.of(Scenarios.ID))) {
             return allowsTargetedFaults();

@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.plan;
 
+import java.util.Collections;
+import io.schism.nemesis.spi.run.Incident;
 import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  *
  * @param target the name of the target
  * @param workload the name of the workload, or {@value CampaignRun#EXPLORE}
- * @param faults the fault labels, {@code "targeted"} or {@code "crash-point"}
+ * @param faults the fault labels, or an id that stands for them, such as {@code targeted} or {@code incidents}
  * @param command the subcommand and, for a replay, its file
  * @param test the test or, for a replay, what overrides its file
  * @param extensible whether the campaign has chosen the time limit, and so may change it
@@ -43,11 +45,11 @@ public record PlannedRun(
     private static final Duration SNAPSHOT_TIME_LIMIT = Duration.ofSeconds(42);
     private static final Duration RANDOM_FAULT_INTERVAL = Duration.ofSeconds(2);
 
-    /** Only a bound: a rehearsal ends with its rollback, or with the campaign. */
-    private static final Duration REHEARSAL_TIME_LIMIT = Duration.ofMinutes(30);
+    /** Only a bound: a run that {@link #endsItself} takes as long as its cluster needs, or ends with the campaign. */
+    private static final Duration SELF_ENDING_TIME_LIMIT = Duration.ofMinutes(30);
 
     /** A restarted member must catch up before the next one stops, which it cannot on a saturated machine. */
-    private static final double REHEARSAL_RATE = 50;
+    private static final double ROLLING_RATE = 50;
 
     /** The time limit of a run with random faults, which is the shortest kind. */
     public static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
@@ -58,7 +60,7 @@ public record PlannedRun(
     /** A time limit that leaves most of the run for crashes, after the points have been discovered. */
     private static final Duration SWEEP_TIME_LIMIT = Duration.ofSeconds(90);
 
-    /** Sweeps and rehearsals restart one node at a time, so more nodes and their clients only slow them down. */
+    /** Sweeps, rehearsals and incidents restart one node at a time, so more nodes and their clients only slow them down. */
     private static final int FEW_NODES = 3;
 
     /** The keys of a target that also apply in lock-step. */
@@ -80,10 +82,10 @@ public record PlannedRun(
     /** The time limit at which setup, the final phase and checking, about 30 s, take a fifth of a run. */
     private static final Duration LONG_TIME_LIMIT = Duration.ofMinutes(2);
 
-    /** The smallest budget per target that still tests several combinations with {@link #LONG_TIME_LIMIT}. */
-    private static final Duration BUDGET_FOR_LONG_RUNS = Duration.ofMinutes(20);
+    /** A run gets at most this fraction of its target's budget, which thus tests several combinations. */
+    private static final int BUDGET_DIVISOR = 5;
 
-    /** The same for targeted runs, whose scenarios of recovery and administration do not fit into a short run. */
+    /** From this budget per target, targeted runs are long: their scenarios of recovery do not fit into a short one. */
     private static final Duration BUDGET_FOR_LONG_TARGETED_RUNS = Duration.ofMinutes(4);
 
     private static final double LOWEST_RATE = 50;
@@ -105,6 +107,9 @@ public record PlannedRun(
         Optional<Rehearsal> rehearsal = Rehearsal.among(faults);
         if (rehearsal.isPresent()) {
             return rehearsing(plugins, target, rehearsal.get(), workload, seed);
+        }
+        if (faults.contains(Incident.ID)) {
+            return throughIncidents(plugins, target, IncidentRuns.on(target), seed);
         }
         TestSpec test = target.options()
                 .without(TestKey.AGAINST)
@@ -190,21 +195,32 @@ public record PlannedRun(
     static PlannedRun rehearsing(Plugins plugins, CampaignTarget target, Rehearsal kind, String workload, long seed) {
         Upgrade upgrade = Objects.requireNonNull(target.builds().upgrade());
         TestKey<String> build = BuildPair.buildKey(target.options());
+        TestSpec test = selfEnding(plugins, target, kind.plan(upgrade.noRollback().isEmpty()), workload, seed)
+                .without(build)
+                .withOptional(build, Optional.of(upgrade.start()).filter(name -> !name.isEmpty()))
+                .withSettings(upgrade.settings());
+        return new PlannedRun(target.name(), workload, List.of(kind.id()), List.of(CampaignRun.TEST), test, false);
+    }
+
+    /** Returns a run of some incidents. It continues past a violation, because only its final reads show every loss. */
+    static PlannedRun throughIncidents(Plugins plugins, CampaignTarget target, List<Incident> incidents, long seed) {
+        String workload = IncidentRuns.workload(target);
+        TestSpec test = selfEnding(plugins, target, Incident.plan(incidents), workload, seed)
+                .withDefault(TestKey.FAIL_FAST, false);
+        return new PlannedRun(target.name(), workload, List.of(Incident.ID), List.of(CampaignRun.TEST), test, false);
+    }
+
+    /** Returns the test of a built-in plan that ends its run. It has the user's settings, and no others. */
+    private static TestSpec selfEnding(Plugins plugins, CampaignTarget target, String plan, String workload, long seed) {
         double usualRate = plugins.workload(workload).defaultRate();
         TestSpec test = target.options()
-                .withDefault(TestKey.RATE, usualRate == 0 ? REHEARSAL_RATE : Math.min(usualRate, REHEARSAL_RATE))
-                .without(TestKey.AGAINST, build)
-                .withOptional(build, Optional.of(upgrade.start()).filter(name -> !name.isEmpty()))
-                .withSettings(upgrade.settings())
+                .withDefault(TestKey.RATE, usualRate == 0 ? ROLLING_RATE : Math.min(usualRate, ROLLING_RATE))
+                .without(TestKey.AGAINST)
                 .with(TestKey.WORKLOAD, workload)
-                .withPlan(new FaultPlan.Reference(
-                        TestSpec.BUILTIN + kind.plan(upgrade.noRollback().isEmpty())))
-                .with(TestKey.TIME_LIMIT, REHEARSAL_TIME_LIMIT)
+                .withPlan(new FaultPlan.Reference(TestSpec.BUILTIN + plan))
+                .with(TestKey.TIME_LIMIT, SELF_ENDING_TIME_LIMIT)
                 .with(TestKey.SEED, seed);
-        if (defaultNodeCount(plugins, target, workload) > FEW_NODES) {
-            test = test.with(TestKey.NODES, FEW_NODES);
-        }
-        return new PlannedRun(target.name(), workload, List.of(kind.id()), List.of(CampaignRun.TEST), test, false);
+        return defaultNodeCount(plugins, target, workload) > FEW_NODES ? test.with(TestKey.NODES, FEW_NODES) : test;
     }
 
     /** Returns this rehearsal without its way back. */
@@ -239,6 +255,16 @@ public record PlannedRun(
         return Rehearsal.among(faults).isPresent();
     }
 
+    /** See {@link CampaignRun#incidents}. */
+    public boolean incidents() {
+        return faults.contains(Incident.ID);
+    }
+
+    /** See {@link CampaignRun#endsItself}. */
+    public boolean endsItself() {
+        return rehearsal() || incidents();
+    }
+
     public boolean exploration() {
         return command.get(0).equals(CampaignRun.EXPLORE);
     }
@@ -258,16 +284,19 @@ public record PlannedRun(
         return new PlannedRun(target, workload, faults, longer, test, extensible);
     }
 
-    /** Returns whether it may share the machine, given the runs so far. The first search of a target gets all cores, and so does a rehearsal, which measures an outage. */
+    /** Returns whether it may share the machine, given the runs so far. The first search of a target gets all cores, and so do rehearsals and incidents, which measure outages. */
     public boolean allowsNeighbors(Plugins plugins, List<CampaignRun> runs) {
         return exploration()
                 ? runs.stream()
                         .anyMatch(run -> run.exploration() && run.target().equals(target))
-                : !rehearsal() && SharingRules.allowsNeighbors(plugins, test);
+                : !endsItself() && SharingRules.allowsNeighbors(plugins, test);
     }
 
-    /** Returns the progress line that precedes a search or a rehearsal, which can be silent for minutes. */
+    /** Returns the progress line that precedes a run that can be silent for minutes. */
     public Optional<String> announcement() {
+        if (incidents()) {
+            return Optional.of("taking " + target + " through the ordinary incidents");
+        }
         if (rehearsal()) {
             return Rehearsal.among(faults).map(kind -> "rehearsing the upgrade of " + target + " " + kind.condition());
         }
@@ -300,13 +329,17 @@ public record PlannedRun(
 
     /** Estimates the wall time of a run, for a campaign that has none to measure yet. */
     public static Duration expectedDuration(Duration budget) {
-        return budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0 ? Duration.ofSeconds(45) : LONG_TIME_LIMIT.plusSeconds(30);
+        return Collections.max(List.of(RANDOM_TIME_LIMIT, longLimit(budget))).plusSeconds(25);
+    }
+
+    private static Duration longLimit(Duration budget) {
+        return Collections.min(List.of(LONG_TIME_LIMIT, budget.dividedBy(BUDGET_DIVISOR)));
     }
 
     /** Returns this run with a longer time limit if the budget of its target allows it. */
     public PlannedRun lengthenedFor(Duration budget) {
-        Duration needed = faults.contains(Scenarios.ID) ? BUDGET_FOR_LONG_TARGETED_RUNS : BUDGET_FOR_LONG_RUNS;
-        return budget.compareTo(needed) >= 0 ? withTimeLimit(LONG_TIME_LIMIT) : this;
+        boolean targeted = faults.contains(Scenarios.ID) && budget.compareTo(BUDGET_FOR_LONG_TARGETED_RUNS) >= 0;
+        return withTimeLimit(Collections.max(List.of(timeLimit(), targeted ? LONG_TIME_LIMIT : longLimit(budget))));
     }
 
     /**
@@ -322,7 +355,7 @@ public record PlannedRun(
             double median =
                     run.execution().metrics().getOrDefault(CampaignMetrics.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
             if (run.target().equals(target)
-                    && !run.rehearsal()
+                    && !run.endsItself()
                     && run.request().test().has(TestKey.RATE)) {
                 rate *= median < LOW_LATENCY_MS ? 1.3 : median > HIGH_LATENCY_MS ? 0.6 : 1;
                 rate = Math.max(LOWEST_RATE, Math.min(HIGHEST_RATE, rate));

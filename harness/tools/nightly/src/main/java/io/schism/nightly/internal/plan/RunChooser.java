@@ -1,5 +1,8 @@
 package io.schism.nightly.internal.plan;
 
+import java.util.Deque;
+import java.util.ArrayDeque;
+import io.schism.nemesis.spi.run.Incident;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.spi.environment.Placement;
@@ -45,19 +48,17 @@ final class RunChooser {
     /** One run in this many uses {@code --faults crash-point}, if the target allows it. */
     private static final int SWEEP_PERIOD = 8;
 
-    /** A target that is explored has one exploration for this many other runs, which is about a fifth of its time. */
+    /** A target that is explored has a search after its first run, and then after this many more. */
     private static final int EXPLORE_PERIOD = 4;
     /** A target with an upgrade has a further rehearsal after this many other real-time runs. */
     private static final int REHEARSAL_PERIOD = 3;
 
     /**
-     * The faults of the first runs on each target: repeated leader loss, loss of all nodes, and restarts that force
-     * clients to fail over. Each set runs with the {@link #GENERAL} workload, or else with each of the
-     * {@link #FALLBACK_WORKLOADS}. In an experiment with 30 servers that had a seeded bug, the first two sets detected
-     * the bugs that a run with random faults missed.
+     * The faults of an early run on each target. It has the {@link #GENERAL} workload, or else there is one for each of
+     * the {@link #FALLBACK_WORKLOADS}. In an experiment with 30 servers that had a seeded bug, repeated leader loss
+     * detected bugs that a run with random faults missed.
      */
-    private static final List<List<String>> INITIAL_FAULT_SETS = List.of(
-            List.of("partition@leader", "pause@leader"), List.of("kill@all", "power@all"), List.of("restart@one"));
+    private static final List<String> STALE_LEADER_FAULTS = List.of("partition@leader", "pause@leader");
 
     /** The workload that covers most of a key-value API. */
     private static final String GENERAL = "store";
@@ -83,8 +84,9 @@ final class RunChooser {
     private final Map<String, Placement> placements = new HashMap<>();
     private final Map<String, Set<Control<?>>> needs = new HashMap<>();
 
+    private final Deque<PlannedRun> dueSearches = new ArrayDeque<>();
+
     private long totalRuns;
-    private Optional<PlannedRun> afterExploration = Optional.empty();
 
     /**
      * What earlier campaigns have covered. Its size depends on the targets, and not on the number of campaigns.
@@ -107,7 +109,7 @@ final class RunChooser {
             UnaryOperator<String> family = fault -> families.computeIfAbsent(fault, RunChooser::family);
             long total = 0;
             for (IndexedRun run : oldestFirst) {
-                if (run.planned()) {
+                if (run.planned() && !run.faults().contains(Incident.ID)) {
                     Long number = ++total;
                     runs.merge(run.target(), 1L, Long::sum);
                     for (Pair pair : pairs(run.target(), run.workload(), run.faults(), family)) {
@@ -149,14 +151,21 @@ final class RunChooser {
         pairs(target, workload, faults).forEach(pair -> covered.put(pair, totalRuns));
     }
 
+    /** Counts a run of this campaign, which may make a search of its target due. */
+    void count(CampaignTarget target, PlannedRun run) {
+        pairs(target.name(), run.workload(), run.faults()).forEach(pair -> covered.put(pair, totalRuns));
+        long count = campaignRuns.merge(target.name(), 1L, Long::sum);
+        if (target.explores() && count % EXPLORE_PERIOD == 1) {
+            dueSearches.add(PlannedRun.exploring(target, run.seed()));
+        }
+    }
+
     /**
-     * Returns the next run. It uses the target with the fewest runs relative to its weight, and covers the
-     * workload-fault and fault-family pairs that were covered least recently, or it explores that target first.
+     * Returns a search that is due, or else a run on the target with the fewest runs relative to its weight. That covers
+     * the workload-fault and fault-family pairs that were covered least recently.
      */
     PlannedRun next() {
-        Optional<PlannedRun> due = afterExploration;
-        afterExploration = Optional.empty();
-        return due.orElseGet(this::choose);
+        return dueSearches.isEmpty() ? choose() : dueSearches.remove();
     }
 
     private PlannedRun choose() {
@@ -176,27 +185,17 @@ final class RunChooser {
         }
         int previousRuns = runs.getOrDefault(target.name(), 0L).intValue();
         List<String> general = general(target);
-        if (general.size() == 1
-                && target.allowsTargetedFaults()
-                && (previousRuns == 1 || previousRuns == TARGETED_PERIOD - 1)) {
-            // The first targeted run reaches the most, so it trades places with the second run.
-            previousRuns = TARGETED_PERIOD - previousRuns;
-        }
-        if (previousRuns < INITIAL_FAULT_SETS.size() * general.size()) {
-            List<String> drawn = new ArrayList<>(INITIAL_FAULT_SETS.get(previousRuns / general.size()));
-            drawn.retainAll(target.faults());
-            if (!drawn.isEmpty()) {
-                // The last set detects the least, so it can also start the other workloads.
-                boolean last = previousRuns / general.size() == INITIAL_FAULT_SETS.size() - 1;
-                String usual = general.get(previousRuns % general.size());
-                return plan(target, last || isProduct(target) ? untriedOr(target, usual) : usual, drawn, random);
-            }
-        }
-        if (previousRuns % TARGETED_PERIOD == TARGETED_PERIOD - 1
-                && !general.isEmpty()
-                && target.allowsTargetedFaults()) {
+        boolean targeted = !general.isEmpty() && target.allowsTargetedFaults();
+        if (targeted && previousRuns % TARGETED_PERIOD == 0) {
             String usual = general.get(previousRuns / TARGETED_PERIOD % general.size());
             return plan(target, isProduct(target) ? untriedOr(target, usual) : usual, List.of(Scenarios.ID), random);
+        }
+        int early = previousRuns - (targeted ? 1 : 0);
+        List<String> stale =
+                STALE_LEADER_FAULTS.stream().filter(target.faults()::contains).toList();
+        if (early < general.size() && !stale.isEmpty()) {
+            String usual = general.get(early);
+            return plan(target, isProduct(target) ? untriedOr(target, usual) : usual, stale, random);
         }
         if (previousRuns % SWEEP_PERIOD == SWEEP_PERIOD - 2 && !general.isEmpty() && target.allowsCrashPoints()) {
             return plan(target, general.get(0), List.of(CrashPointSweep.ID), random);
@@ -263,14 +262,8 @@ final class RunChooser {
 
     private PlannedRun plan(CampaignTarget target, String workload, List<String> faults, Random random) {
         remember(target.name(), workload, faults);
-        long count = campaignRuns.merge(target.name(), 1L, Long::sum);
-        int runSeed = random.nextInt(1_000_000);
-        PlannedRun test = PlannedRun.of(plugins, target, workload, faults, runSeed);
-        // A search finds the most per second, so each target starts with one.
-        if (target.explores() && count % EXPLORE_PERIOD == 1) {
-            afterExploration = Optional.of(test);
-            return PlannedRun.exploring(target, runSeed);
-        }
+        PlannedRun test = PlannedRun.of(plugins, target, workload, faults, random.nextInt(1_000_000));
+        count(target, test);
         return test;
     }
 

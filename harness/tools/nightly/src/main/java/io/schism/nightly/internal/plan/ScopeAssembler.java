@@ -19,15 +19,18 @@ import java.util.stream.Stream;
 
 /**
  * Adds up the scope of a campaign from its {@linkplain TargetScope targets}, and marks what the verdict depends on: what
- * the matrix names, the {@link Requirements}, and the kinds of check that an earlier campaign had. It reads only the
+ * the matrix names, the ordinary incidents, the {@link Requirements}, and the kinds of check that an earlier campaign had. It reads only the
  * records of the runs, so a resumed or merged campaign has the same scope. Thread-safe.
  */
 public final class ScopeAssembler {
     private final Matrix matrix;
     private final Gate gate;
     private final EarlierChecks earlier;
+    private final boolean incidents;
 
-    public ScopeAssembler(Matrix matrix, Gate gate, CampaignDirectory campaign) {
+    /** Creates the assembler for a campaign whose plan has the {@linkplain StoredPlan#incidents incidents}, or not. */
+    public ScopeAssembler(Matrix matrix, Gate gate, CampaignDirectory campaign, boolean incidents) {
+        this.incidents = incidents;
         this.matrix = matrix;
         this.gate = gate;
         this.earlier = new EarlierChecks(matrix, campaign);
@@ -56,6 +59,12 @@ public final class ScopeAssembler {
         List<UpgradeAnswer> upgrades = usable.stream()
                 .flatMap(target -> Rehearsals.answer(matrix.plugins(), target, runs, gate).stream())
                 .toList();
+        if (incidents) {
+            for (CampaignTarget target : usable) {
+                scope = scope.plus(
+                        IncidentRuns.scope(target, runs, !isShard && IncidentRuns.areRequired(target, isShort)));
+            }
+        }
         if (!isShard) {
             scope = scope.plus(new Scope(
                     upgrades.stream().flatMap(answer -> answer.scope().stream()).toList()));

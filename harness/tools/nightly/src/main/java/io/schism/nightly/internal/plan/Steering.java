@@ -12,7 +12,7 @@ import java.util.function.Function;
 /**
  * Replaces planned runs in the light of a campaign's results so far, which its plan cannot know. A run with random
  * faults gives way to one that provokes the unmet {@link Requirements} of its target, and an impossible exploration to
- * a run with a random fault. A replacement keeps the number and the target, so shards need not agree on it.
+ * a run with a random fault. Incidents that a failure has cut off take the place of the next test. A replacement keeps the number and the target, so shards need not agree on it.
  */
 public final class Steering {
     /** The runs that a target has before it is steered. Most conditions occur in them anyway. */
@@ -57,6 +57,10 @@ public final class Steering {
         boolean randomFaults = !planned.faults().isEmpty() && target.faults().containsAll(planned.faults());
         List<CampaignRun> own =
                 runs.stream().filter(run -> run.target().equals(target.name())).toList();
+        if (!planned.exploration() && !planned.endsItself() && hasIncidentsLeft(target, own)) {
+            return PlannedRun.throughIncidents(
+                    matrix.plugins(), target, IncidentRuns.unchecked(target, own), planned.seed());
+        }
         if (!randomFaults || own.size() < UNSTEERED_RUNS) {
             return replaceIfImpossible(planned);
         }
@@ -73,6 +77,14 @@ public final class Steering {
                 workload,
                 faults,
                 faults.equals(PlannedRun.SNAPSHOT_FAULTS) ? PlannedRun.snapshotSeed(planned.seed()) : planned.seed());
+    }
+
+    /** A run with a failure is not retried, so the incidents that it did not reach get one run of their own. */
+    private static boolean hasIncidentsLeft(CampaignTarget target, List<CampaignRun> runs) {
+        List<CampaignRun> attempts = IncidentRuns.attempts(target, runs);
+        return attempts.stream().map(CampaignRun::purpose).distinct().count() == 1
+                && attempts.getLast().hasFailure()
+                && !IncidentRuns.unchecked(target, runs).isEmpty();
     }
 
     /** A snapshot takes a run of its own, since other faults stop the writes. Such runs alternate with others. */

@@ -23,9 +23,10 @@ import shaded.schism.tools.jackson.core.JacksonException;
  * @param targets the targets, including those that are not usable
  * @param reruns the unresolved failures of earlier campaigns, which run first
  * @param history what earlier campaigns have covered
+ * @param incidents whether it has the ordinary incidents. The verdict of an older plan must not depend on them.
  */
 public record StoredPlan(
-        String name, long seed, List<CampaignTarget> targets, List<Rerun> reruns, RunChooser.History history) {
+        String name, long seed, List<CampaignTarget> targets, List<Rerun> reruns, RunChooser.History history, boolean incidents) {
     public static final String FILE = "plan.json";
 
     public StoredPlan {
@@ -50,7 +51,7 @@ public record StoredPlan(
                 .toList();
         String name = campaign.name();
         return new StoredPlan(
-                name, seed.orElse((long) name.hashCode()), targets, reruns, RunChooser.History.of(earlier.runs()));
+                name, seed.orElse((long) name.hashCode()), targets, reruns, RunChooser.History.of(earlier.runs()), true);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.replay;
 
+import io.schism.core.spi.options.PlanSources;
 import io.schism.api.spi.environment.Placement;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -165,7 +166,6 @@ public final class RecordedIncident {
                 .filter(change -> reportsRolesLive && change.role() == RoleChange.Role.LEADER)
                 .map(RoleChange::time)
                 .toList();
-        this.timeLimit = info.test().get(TestKey.TIME_LIMIT).toNanos();
         this.failedFast = run.failedFast();
         CheckResult result = run.readChecks().orElse(Observed.NO_CHECKS);
         Optional<StatisticsMetrics> statistics = StatisticsMetrics.in(result);
@@ -175,7 +175,8 @@ public final class RecordedIncident {
                 .orElse(Duration.ZERO);
         Duration load = statistics
                 .map(metrics -> Duration.ofSeconds(Math.round(metrics.seconds())))
-                .orElse(Duration.ofNanos(timeLimit));
+                .orElse(info.test().get(TestKey.TIME_LIMIT));
+        this.timeLimit = lengthOfReplay(plugins, info.test(), faults);
         this.overhead = Collections.max(
                 List.of(Duration.ZERO, sinceStart(info, info.ended()).minus(load)));
         // A restarted node shows its damage only once it serves again.
@@ -206,6 +207,18 @@ public final class RecordedIncident {
                 failure.isPresent() ? 1 : 0,
                 1,
                 failure.isPresent() ? conditionsIn(result) : List.of());
+    }
+
+    /** Returns the time limit in nanoseconds. That of a run which its plan has ended was only a bound. */
+    private static long lengthOfReplay(Plugins plugins, TestSpec test, List<InjectedFault> faults) {
+        long limit = test.get(TestKey.TIME_LIMIT).toNanos();
+        if (test.find(TestKey.PLAN)
+                .flatMap(plan -> PlanSources.generated(plugins, plan))
+                .isEmpty()) {
+            return limit;
+        }
+        long healed = faults.stream().mapToLong(fault -> fault.period().to()).reduce(0, Math::max);
+        return Math.min(limit, healed + MAX_TAIL);
     }
 
     private static Duration sinceStart(RunInfo run, @Nullable Instant time) {

@@ -122,7 +122,7 @@ public final class MergedCampaign {
             CampaignReport report = new CampaignReport(
                     campaign,
                     EarlierCampaigns.before(campaign),
-                    new ScopeAssembler(matrix, gate, campaign)
+                    new ScopeAssembler(matrix, gate, campaign, plan.filter(StoredPlan::incidents).isPresent())
                             .of(all, runs, missing.orElse(""), isShort, false)
                             .withLostNodes(known.lostNodes),
                     gate);

@@ -296,6 +296,11 @@ public record CampaignRun(
         return request.faults().contains(Incident.ID);
     }
 
+    /** Returns whether its last fault has ended it, so that its time limit was only a bound. */
+    public boolean endsItself() {
+        return rehearsal() || incidents();
+    }
+
     /** Returns whether this is a search, or the replay of a schedule. */
     public boolean inLockStep() {
         return tested().inLockStep();

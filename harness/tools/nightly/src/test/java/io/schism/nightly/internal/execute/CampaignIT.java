@@ -238,7 +238,7 @@ class CampaignIT {
         Matrix parsedMatrix = Plans.matrix(Plugins.installed(), matrix);
         List<CampaignTarget> targets = TargetResolver.resolve(parsedMatrix, lines::add);
 
-        assertThat(new ScopeAssembler(parsedMatrix, parsedMatrix.gate(Baseline.EMPTY), directory())
+        assertThat(new ScopeAssembler(parsedMatrix, parsedMatrix.gate(Baseline.EMPTY), directory(), false)
                         .of(targets, List.of(), "", true, false)
                         .tested()
                         .items())

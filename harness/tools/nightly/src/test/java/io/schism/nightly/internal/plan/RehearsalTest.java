@@ -448,7 +448,7 @@ class RehearsalTest {
         return new CampaignReport(
                 stored,
                 EarlierCampaigns.before(stored),
-                new ScopeAssembler(matrix, gate, stored)
+                new ScopeAssembler(matrix, gate, stored, true)
                         .of(CampaignTarget.read(stored.path()), stored.runs(), "", true, false),
                 gate);
     }

@@ -165,7 +165,7 @@ class RequirementsTest {
     }
 
     private String obstacle(Matrix matrix, CampaignTarget target, List<CampaignRun> runs) {
-        return new ScopeAssembler(matrix, matrix.gate(Baseline.EMPTY), CampaignDirectory.named(directory, "night"))
+        return new ScopeAssembler(matrix, matrix.gate(Baseline.EMPTY), CampaignDirectory.named(directory, "night"), false)
                 .of(List.of(target), runs, "", false, false)
                 .tested()
                 .obstacle()

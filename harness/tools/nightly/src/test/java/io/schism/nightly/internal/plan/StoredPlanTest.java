@@ -40,7 +40,7 @@ class StoredPlanTest {
     @Test
     void planWithTheArgumentsOfItsClientInClearResumesOnlyWithThose() {
         StoredPlan stored = new StoredPlan(
-                "night", 1, List.of(target(client("./c -pOne"))), List.of(), RunChooser.History.of(List.of()));
+                "night", 1, List.of(target(client("./c -pOne"))), List.of(), RunChooser.History.of(List.of()), true);
         Matrix matrix = Plans.matrix(Plugins.installed());
 
         stored.requireWithin(matrix, List.of(target(client("./c -pOne").withProgramSealed())));

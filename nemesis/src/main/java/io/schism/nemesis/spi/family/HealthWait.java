@@ -1,5 +1,6 @@
-package io.schism.nemesis.internal.operator;
+package io.schism.nemesis.spi.family;
 
+import java.util.function.BooleanSupplier;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.ClusterView;
@@ -10,7 +11,6 @@ import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.SharedBuilds.Referee;
 import io.schism.nemesis.spi.family.Procedure.Surroundings;
-import io.schism.nemesis.spi.family.Recovery;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Waits until every node serves and the cluster has a leader. Only the time since the last other fault has ended counts
  * toward the {@link Referee#limit}. Each instance waits once.
  */
-final class HealthWait {
+public final class HealthWait {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Controls controls;
@@ -40,17 +40,22 @@ final class HealthWait {
     private @Nullable Deadline afterLastFault;
 
     /** How a wait has ended. */
-    sealed interface Result {}
+    public sealed interface Result {}
 
-    record Healthy() implements Result {}
+    public record Healthy() implements Result {}
 
     /** The cluster was undisturbed, and these nodes did not serve; none if they did, but never together. */
-    record Stalled(List<Node> nodes, Duration waited) implements Result {}
+    public record Stalled(List<Node> nodes, Duration waited) implements Result {
+        /** Returns a clause such as {@code n2 did not serve}. */
+        public String describe() {
+            return nodes.isEmpty() ? "the cluster was not healthy" : Node.names(nodes) + " did not serve";
+        }
+    }
 
     /** The wait was given up for a reason that shows nothing about the cluster. */
-    record Interrupted(String reason) implements Result {}
+    public record Interrupted(String reason) implements Result {}
 
-    HealthWait(Controls controls, Surroundings run) {
+    public HealthWait(Controls controls, Surroundings run) {
         this.controls = controls;
         this.run = run;
         this.referee = controls.sharedBuilds().referee();
@@ -59,7 +64,7 @@ final class HealthWait {
     }
 
     /** Returns how long one wait can last once the run is ending: for the other faults to heal, and for the nodes. */
-    static Duration longest(Controls controls) {
+    public static Duration longest(Controls controls) {
         return controls.sharedBuilds()
                 .referee()
                 .limit()
@@ -67,11 +72,15 @@ final class HealthWait {
                 .multipliedBy(3);
     }
 
-    /** Blocks until there is a result, and reports each time that a node is seen to serve. */
-    Result await(Consumer<Node> serving) {
+    /**
+     * Blocks until there is a result, and reports each time that a node is seen to serve.
+     *
+     * @param abandoned whether the caller has lost interest
+     */
+    public Result await(Consumer<Node> serving, BooleanSupplier abandoned) {
         ClusterView cluster = controls.cluster();
         while (true) {
-            if (referee.cancelled() || cluster.lost().isPresent()) {
+            if (referee.cancelled() || abandoned.getAsBoolean() || cluster.lost().isPresent()) {
                 return new Interrupted(cluster.lost().orElse("the run ended early"));
             }
             List<Node> unready = controls.nodes().stream()
