@@ -1,6 +1,5 @@
 package io.schism.nemesis.internal.operator;
 
-import io.schism.nemesis.spi.family.HealthWait;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.VersionOrder;
 import io.schism.nemesis.FaultException;
@@ -15,6 +14,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.SharedBuilds.Progress;
 import io.schism.nemesis.family.SharedBuilds.Step;
 import io.schism.nemesis.family.SharedProcesses.Hold;
+import io.schism.nemesis.spi.family.HealthWait;
 import io.schism.nemesis.spi.family.Procedure.Surroundings;
 import io.schism.nemesis.spi.upgrade.Rollout;
 import io.schism.nemesis.spi.upgrade.Rollout.Member;
@@ -161,22 +161,23 @@ final class VersionChange {
 
     private boolean awaitHealthy(Surroundings run) {
         HealthWait.Result result = new HealthWait(controls, run)
-                .await(node -> members.computeIfPresent(
-                        node,
-                        (same, member) -> member.servingAt().isPresent()
-                                ? member
-                                : new Member(member.node(), member.stoppedAt(), OptionalLong.of(run.now()))), () -> false);
+                .await(
+                        node -> members.computeIfPresent(
+                                node,
+                                (same, member) -> member.servingAt().isPresent()
+                                        ? member
+                                        : new Member(member.node(), member.stoppedAt(), OptionalLong.of(run.now()))),
+                        () -> false);
         switch (result) {
             case HealthWait.Healthy _ -> obstacle = "";
             case HealthWait.Interrupted(String reason) -> giveUp(Outcome.INCOMPLETE, reason);
             case HealthWait.Stalled stalled -> {
                 // Before the first node, the cluster is left to the check of the run's recovery.
-                boolean failed =
-                        !members.isEmpty() && controls.sharedBuilds().referee().stalled(stalled.nodes(), stalled.waited());
+                boolean failed = !members.isEmpty()
+                        && controls.sharedBuilds().referee().stalled(stalled.nodes(), stalled.waited());
                 giveUp(
                         failed ? Outcome.FAILED : Outcome.INCOMPLETE,
-                        stalled.describe()
-                                + (obstacle.isEmpty() ? "" : " (" + obstacle + ")"));
+                        stalled.describe() + (obstacle.isEmpty() ? "" : " (" + obstacle + ")"));
             }
         }
         return result instanceof HealthWait.Healthy;

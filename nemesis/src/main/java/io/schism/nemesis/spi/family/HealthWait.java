@@ -1,6 +1,5 @@
 package io.schism.nemesis.spi.family;
 
-import java.util.function.BooleanSupplier;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.ClusterView;
@@ -17,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +80,9 @@ public final class HealthWait {
     public Result await(Consumer<Node> serving, BooleanSupplier abandoned) {
         ClusterView cluster = controls.cluster();
         while (true) {
-            if (referee.cancelled() || abandoned.getAsBoolean() || cluster.lost().isPresent()) {
+            if (referee.cancelled()
+                    || abandoned.getAsBoolean()
+                    || cluster.lost().isPresent()) {
                 return new Interrupted(cluster.lost().orElse("the run ended early"));
             }
             List<Node> unready = controls.nodes().stream()

@@ -1,8 +1,8 @@
 package io.schism.nemesis.spi.run;
 
-import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

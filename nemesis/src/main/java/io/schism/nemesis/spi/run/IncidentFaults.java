@@ -173,7 +173,8 @@ final class IncidentFaults implements FaultSource {
     @Override
     public Optional<Missing> missing(NemesisSummary summary) {
         return steps.stream()
-                .flatMap(step -> lack(step, summary).<Missing>map(why -> new Missing.Named(step.incident.label(), why)).stream())
+                .flatMap(step ->
+                        lack(step, summary).<Missing>map(why -> new Missing.Named(step.incident.label(), why)).stream())
                 .findFirst();
     }
 

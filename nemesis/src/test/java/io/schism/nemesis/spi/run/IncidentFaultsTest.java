@@ -74,8 +74,8 @@ class IncidentFaultsTest {
 
     @Test
     void goesNoFurtherThanAnIncidentAfterWhichNoWriteSucceeds() {
-        Optional<Missing> missing = play(
-                "incidents-crash-restart", new SimulatedCluster(3).allControls(), () -> begun().isEmpty());
+        Optional<Missing> missing =
+                play("incidents-crash-restart", new SimulatedCluster(3).allControls(), () -> begun().isEmpty());
 
         assertThat(begun()).containsExactly("kill@all");
         assertThat(missing)

@@ -1,11 +1,11 @@
 package io.schism.core.spi.options;
 
-import io.schism.nemesis.spi.run.Incident;
 import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.run.FaultSource;
+import io.schism.nemesis.spi.run.Incident;
 import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;

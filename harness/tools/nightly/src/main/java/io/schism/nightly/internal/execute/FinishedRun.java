@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.execute;
 
-import io.schism.nightly.internal.store.IncidentOutages;
 import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
@@ -15,6 +14,7 @@ import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.Explanation;
+import io.schism.nightly.internal.store.IncidentOutages;
 import io.schism.nightly.internal.store.Purpose;
 import io.schism.nightly.internal.store.Rollouts;
 import io.schism.nightly.internal.store.RunExecution;

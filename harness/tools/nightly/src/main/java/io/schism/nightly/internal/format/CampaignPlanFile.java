@@ -1,20 +1,26 @@
 package io.schism.nightly.internal.format;
 
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import io.schism.results.spi.format.Omissible;
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.json.Json;
+import io.schism.results.spi.format.Omissible;
 import io.schism.results.spi.format.StoredFormat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of {@code plan.json}.
  *
  * @param incidents true if the plan opens with the ordinary incidents; null in the plans of builds that had none
  */
-public record CampaignPlanFile(String name, long seed, List<TargetLine> targets, List<Rerun> reruns, History history, @Omissible @Nullable Boolean incidents) {
+public record CampaignPlanFile(
+        String name,
+        long seed,
+        List<TargetLine> targets,
+        List<Rerun> reruns,
+        History history,
+        @Omissible @Nullable Boolean incidents) {
     public static final StoredFormat<CampaignPlanFile> FORMAT = StoredFormat.of(CampaignPlanFile.class);
 
     private static final int DIGEST_DIGITS = 12;

@@ -1,16 +1,16 @@
 package io.schism.nightly.internal.plan;
 
-import java.util.stream.Collectors;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.Random;
-import java.util.Map;
 import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The sequence of runs in a campaign: its first {@link Rehearsals}, the ordinary incidents of each target, the unresolved
@@ -44,7 +44,9 @@ public final class CampaignPlan {
         byUpgrade.getOrDefault(false, List.of()).forEach(target -> addIncidents(plugins, target, reruns, random));
         opening.addAll(reruns);
         this.openingRuns = opening.size();
-        byUpgrade.getOrDefault(true, List.of()).forEach(target -> addIncidents(plugins, target, new ArrayList<>(), random));
+        byUpgrade
+                .getOrDefault(true, List.of())
+                .forEach(target -> addIncidents(plugins, target, new ArrayList<>(), random));
     }
 
     /** Adds the incidents of a target. If they have failed before, their rerun moves here, so that they run once. */

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.plan;
 
-import io.schism.nemesis.spi.run.Incident;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.TestDefaults;
@@ -11,6 +10,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Incident;
 import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.CampaignScope;
@@ -185,7 +185,8 @@ public record CampaignTarget(
         if (upgrade != null) {
             lines.add("  upgrade    " + upgrade.describe() + ": rehearsed first, without and then under faults");
         }
-        List<String> incidents = IncidentRuns.on(this).stream().map(Incident::label).toList();
+        List<String> incidents =
+                IncidentRuns.on(this).stream().map(Incident::label).toList();
         if (!incidents.isEmpty()) {
             lines.add("  incidents  " + String.join(", ", incidents));
         }

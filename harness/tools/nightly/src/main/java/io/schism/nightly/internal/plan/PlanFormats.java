@@ -34,7 +34,13 @@ public final class PlanFormats {
                 .map(it -> new CampaignPlanFile.Rerun(it.target(), it.workload(), it.faults(), it.seed()));
         var history = new CampaignPlanFile.History(
                 plan.history().runs(), plan.history().covered());
-        return new CampaignPlanFile(plan.name(), plan.seed(), targets.toList(), reruns.toList(), history, plan.incidents() ? Boolean.TRUE : null);
+        return new CampaignPlanFile(
+                plan.name(),
+                plan.seed(),
+                targets.toList(),
+                reruns.toList(),
+                history,
+                plan.incidents() ? Boolean.TRUE : null);
     }
 
     private static TargetLine stored(CampaignTarget target) {
@@ -94,7 +100,13 @@ public final class PlanFormats {
         var reruns = file.reruns().stream().map(it -> new Rerun(it.target(), it.workload(), it.faults(), it.seed()));
         var history =
                 new RunChooser.History(file.history().runs(), file.history().covered());
-        return new StoredPlan(file.name(), file.seed(), targets.toList(), reruns.toList(), history, Boolean.TRUE.equals(file.incidents()));
+        return new StoredPlan(
+                file.name(),
+                file.seed(),
+                targets.toList(),
+                reruns.toList(),
+                history,
+                Boolean.TRUE.equals(file.incidents()));
     }
 
     private static CampaignTarget target(TargetLine line) {

@@ -1,11 +1,10 @@
 package io.schism.nightly.internal.plan;
 
-import java.util.Collections;
-import io.schism.nemesis.spi.run.Incident;
 import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Incident;
 import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.Upgrade;
@@ -18,6 +17,7 @@ import io.schism.results.spi.spec.TestSpec;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  *
  * @param target the name of the target
  * @param workload the name of the workload, or {@value CampaignRun#EXPLORE}
- * @param faults the fault labels, or an id that stands for them, such as {@code targeted} or {@code incidents}
+ * @param faults the fault labels, or an id that stands for them, such as {@code "targeted"} or {@code "incidents"}
  * @param command the subcommand and, for a replay, its file
  * @param test the test or, for a replay, what overrides its file
  * @param extensible whether the campaign has chosen the time limit, and so may change it
@@ -195,7 +195,8 @@ public record PlannedRun(
     static PlannedRun rehearsing(Plugins plugins, CampaignTarget target, Rehearsal kind, String workload, long seed) {
         Upgrade upgrade = Objects.requireNonNull(target.builds().upgrade());
         TestKey<String> build = BuildPair.buildKey(target.options());
-        TestSpec test = selfEnding(plugins, target, kind.plan(upgrade.noRollback().isEmpty()), workload, seed)
+        TestSpec test = selfEnding(
+                        plugins, target, kind.plan(upgrade.noRollback().isEmpty()), workload, seed)
                 .without(build)
                 .withOptional(build, Optional.of(upgrade.start()).filter(name -> !name.isEmpty()))
                 .withSettings(upgrade.settings());
@@ -211,7 +212,8 @@ public record PlannedRun(
     }
 
     /** Returns the test of a built-in plan that ends its run. It has the user's settings, and no others. */
-    private static TestSpec selfEnding(Plugins plugins, CampaignTarget target, String plan, String workload, long seed) {
+    private static TestSpec selfEnding(
+            Plugins plugins, CampaignTarget target, String plan, String workload, long seed) {
         double usualRate = plugins.workload(workload).defaultRate();
         TestSpec test = target.options()
                 .withDefault(TestKey.RATE, usualRate == 0 ? ROLLING_RATE : Math.min(usualRate, ROLLING_RATE))

@@ -26,7 +26,12 @@ import shaded.schism.tools.jackson.core.JacksonException;
  * @param incidents whether it has the ordinary incidents. The verdict of an older plan must not depend on them.
  */
 public record StoredPlan(
-        String name, long seed, List<CampaignTarget> targets, List<Rerun> reruns, RunChooser.History history, boolean incidents) {
+        String name,
+        long seed,
+        List<CampaignTarget> targets,
+        List<Rerun> reruns,
+        RunChooser.History history,
+        boolean incidents) {
     public static final String FILE = "plan.json";
 
     public StoredPlan {
@@ -51,7 +56,12 @@ public record StoredPlan(
                 .toList();
         String name = campaign.name();
         return new StoredPlan(
-                name, seed.orElse((long) name.hashCode()), targets, reruns, RunChooser.History.of(earlier.runs()), true);
+                name,
+                seed.orElse((long) name.hashCode()),
+                targets,
+                reruns,
+                RunChooser.History.of(earlier.runs()),
+                true);
     }
 
     /**

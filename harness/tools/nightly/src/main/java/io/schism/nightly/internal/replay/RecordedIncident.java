@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.replay;
 
-import io.schism.core.spi.options.PlanSources;
 import io.schism.api.spi.environment.Placement;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -8,6 +7,7 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.history.Effect;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
+import io.schism.core.spi.options.PlanSources;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.plan.PlannedFault;

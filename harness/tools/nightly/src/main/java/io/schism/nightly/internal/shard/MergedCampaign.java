@@ -122,7 +122,11 @@ public final class MergedCampaign {
             CampaignReport report = new CampaignReport(
                     campaign,
                     EarlierCampaigns.before(campaign),
-                    new ScopeAssembler(matrix, gate, campaign, plan.filter(StoredPlan::incidents).isPresent())
+                    new ScopeAssembler(
+                                    matrix,
+                                    gate,
+                                    campaign,
+                                    plan.filter(StoredPlan::incidents).isPresent())
                             .of(all, runs, missing.orElse(""), isShort, false)
                             .withLostNodes(known.lostNodes),
                     gate);

@@ -71,13 +71,13 @@ class CampaignBudgetTest {
     }
 
     @Test
-    void shortCampaignSearchesFirstAndSaysWhatItLeftOut() {
+    void shortCampaignOnAChangeMostlySearchesAndSaysWhatItLeftOut() {
         CampaignReport report = runHealthy();
 
-        assertThat(calls()).containsExactly("SEARCH 225", "PLANNED 20");
+        assertThat(calls()).containsExactly("PLANNED 60", "SEARCH 222");
         assertThat(report.status()).isEqualTo("valid");
         assertThat(report.reason()).endsWith("a short campaign, with 70 episodes and partial coverage");
-        assertThat(campaign.lines).contains("searching etcd 3.7.5 custom, lock-step for 225 s");
+        assertThat(campaign.lines).contains("searching etcd 3.7.5 custom, lock-step for 222 s");
         assertThat(campaign.directory().path().resolve("summary.json"))
                 .content(StandardCharsets.UTF_8)
                 .contains("work (1 of 10,000");
@@ -110,19 +110,20 @@ class CampaignBudgetTest {
     }
 
     @Test
-    void searchThatEndsLateIsStillFollowedByATest() {
+    void searchThatEndsLateCostsItsTargetNoTest() {
         campaign.budget = Duration.ofSeconds(90);
         campaign.duration = test -> test.get(TestKey.TIME_LIMIT).plusSeconds(test.has(TestKey.AGAINST) ? 70 : 8);
 
         assertThat(runHealthy().status()).isEqualTo("valid");
-        assertThat(calls()).containsExactly("SEARCH 20", "PLANNED 20");
+        assertThat(calls()).containsExactly("PLANNED 20", "SEARCH 52");
     }
 
     @Test
-    void searchAloneIsUnknown() {
+    void searchIsNeverTheOnlyRun() {
         campaign.plannedRuns = 1;
 
-        assertThat(runHealthy().reason()).startsWith("too little was tested: 0 of 1 real-time runs");
+        assertThat(runHealthy().status()).isEqualTo("valid");
+        assertThat(calls()).containsExactly("PLANNED 60");
     }
 
     @Test
@@ -134,7 +135,7 @@ class CampaignBudgetTest {
 
     @Test
     void startsNoRunThatCannotFinish() {
-        campaign.budget = Duration.ofSeconds(30);
+        campaign.budget = Duration.ofSeconds(29);
 
         assertThat(runHealthy().status()).isEqualTo("unknown");
         assertThat(calls()).isEmpty();
@@ -148,7 +149,7 @@ class CampaignBudgetTest {
 
         campaign.budget = Duration.ofMinutes(9);
         assertThat(runHealthy().status()).isEqualTo("valid");
-        assertThat(calls()).startsWith("SEARCH 225", "PLANNED 20", "SEARCH 225");
+        assertThat(calls()).startsWith("PLANNED 60", "SEARCH 222", "SEARCH 222");
     }
 
     @Test

@@ -112,6 +112,11 @@ public final class SimulatedCampaign {
     public boolean explores;
     Optional<Upgrade> upgrade = Optional.empty();
     boolean keepsSettings;
+
+    /** Whether the build is its own reference. */
+    boolean unchanged;
+
+    final SimulatedIncidents incidents = new SimulatedIncidents();
     MachineCapacity capacity = MachineCapacity.SINGLE;
     Function<TestSpec, Duration> duration = test -> Duration.ofMinutes(1);
 
@@ -145,7 +150,7 @@ public final class SimulatedCampaign {
                         new PinnedBuilds.Build("old", referenceVersion, ""),
                         REFERENCE,
                         false,
-                        false,
+                        unchanged,
                         "",
                         upgrade.orElse(null)),
                 "",
@@ -245,7 +250,6 @@ public final class SimulatedCampaign {
                             Map.of())
                     .withEvidence(evidenceOf(each))));
             parts.addAll(measurements);
-            CheckResult result = CheckResult.compose("run", parts);
             long expected = failures.stream()
                     .filter(each -> Fingerprint.meets(new RunReproducer(test).expected(), each))
                     .count();
@@ -253,13 +257,18 @@ public final class SimulatedCampaign {
             try {
                 Path run = Files.createTempDirectory(Files.createDirectories(base.resolve("runs")), "run");
                 Files.createFile(run.resolve("history.jsonl"));
+                boolean hasIncidents = !SimulatedIncidents.of(test).isEmpty();
+                if (hasIncidents) {
+                    parts.add(incidents.store(run, test));
+                }
+                CheckResult result = CheckResult.compose("run", parts);
                 Files.writeString(run.resolve(TestFile.NAME), TestFile.format(test));
                 RunStore.open(run)
                         .writeInfo(new RunInfo(
                                 "register",
                                 system,
                                 "",
-                                List.of(),
+                                hasIncidents ? SimulatedIncidents.MEMBERS : List.of(),
                                 0,
                                 0,
                                 Instant.EPOCH,

@@ -4,7 +4,6 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Effect;
-import io.schism.checkers.spi.availability.Availability;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
@@ -71,7 +70,7 @@ final class SimulatedIncidents {
         }
         Files.write(RunStore.open(run).faultsFile(), lines);
         return CheckResult.of(
-                Availability.NAME,
+                "availability",
                 Verdict.VALID,
                 "simulated",
                 new AvailabilityMetrics(

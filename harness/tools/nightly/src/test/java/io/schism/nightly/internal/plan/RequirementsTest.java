@@ -157,6 +157,20 @@ class RequirementsTest {
                 .allMatch(fault -> Matrix.selectsAny(fault, labels));
     }
 
+    @Test
+    void shortCampaignNeedsARunInRealTime() {
+        Matrix matrix = Plans.matrix(Plugins.installed());
+        CampaignTarget target =
+                Plans.target(TARGET, TestSpec.EMPTY, List.of("store"), List.of("pause@leader"), 1, Map.of(), "");
+
+        assertThat(new ScopeAssembler(matrix, matrix.gate(Baseline.EMPTY), CampaignDirectory.named(directory, "night"), true)
+                        .of(List.of(target), List.of(), "", true, false)
+                        .tested()
+                        .obstacle()
+                        .map(ScopeText::obstacle))
+                .hasValueSatisfying(text -> assertThat(text).startsWith("too little was tested: 0 of 1 real-time runs"));
+    }
+
     private String unmet(String yaml, Map<String, String> leftOut, CampaignRun... runs) throws IOException {
         Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
         CampaignTarget target =
@@ -165,7 +179,8 @@ class RequirementsTest {
     }
 
     private String obstacle(Matrix matrix, CampaignTarget target, List<CampaignRun> runs) {
-        return new ScopeAssembler(matrix, matrix.gate(Baseline.EMPTY), CampaignDirectory.named(directory, "night"), false)
+        return new ScopeAssembler(
+                        matrix, matrix.gate(Baseline.EMPTY), CampaignDirectory.named(directory, "night"), false)
                 .of(List.of(target), runs, "", false, false)
                 .tested()
                 .obstacle()

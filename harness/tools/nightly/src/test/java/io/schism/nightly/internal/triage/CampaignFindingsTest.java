@@ -187,12 +187,15 @@ class CampaignFindingsTest {
     void ruleThatLockStepHasProvedNewNeedsNoTrialsAndHasOneCard() {
         Failure broken = new Failure("protocol", Anomaly.of("ack-synced"), "", 1, "Not synced.");
         first.explores = true;
-        first.plannedRuns = 2;
+        first.plannedRuns = 3;
 
-        CampaignReport report =
-                first.run(call -> List.of(call.kind() == Kind.SEARCH ? broken.withComparison(PROOF) : broken));
+        CampaignReport report = first.run(call -> call.kind() == Kind.SEARCH
+                ? List.of(broken.withComparison(PROOF))
+                : call.number() == 1 ? List.of() : List.of(broken));
 
-        assertThat(first.calls).extracting(SimulatedCampaign.Call::kind).containsExactly(Kind.SEARCH, Kind.PLANNED);
+        assertThat(first.calls)
+                .extracting(SimulatedCampaign.Call::kind)
+                .containsExactly(Kind.PLANNED, Kind.SEARCH, Kind.PLANNED);
         assertThat(report.consoleLines())
                 .filteredOn(line -> line.startsWith("NEW"))
                 .hasSize(1);
