@@ -33,7 +33,7 @@ class ExploringCampaignIT {
                 "--name=a",
                 "--seed=1",
                 "--max-runs=3",
-                "--shard=1/3",
+                "--shard=2/3",
                 "--runs=" + directory);
         CommandRun merge = CommandRun.of(
                 "nightly",

@@ -67,7 +67,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
 class CampaignIT {
-    private static final String FAKE_SCHISM = """
+    private static final String FAKE_SCHISM =
+            """
             #!/bin/sh
             # Creates a run directory and prints its verdict, as Schism does.
             for last; do :; done
@@ -77,9 +78,10 @@ class CampaignIT {
               id=$((id + 1))
               echo "$fault" | sed -n 's/\\(.*\\)[:@]\\(.*\\)/{"id":'$id',"event":"evidence","time":0,"verified":true,"fault":"\\1","variant":"\\2"}/p'
             done > "$run/faults.jsonl"
+            """ + new SimulatedIncidents().script() + """
             verdict=%s
             case $(cat "$last/../last-test.yaml") in *"read: stale"*) verdict=%s;; esac
-            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"notes\\": [], \\"checkers\\": []}" > "$run/verdict.json"
+            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"notes\\": [], \\"checkers\\": [$checkers]}" > "$run/verdict.json"
             echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"directory\\": \\"$run\\"}"
             """;
 
@@ -261,7 +263,8 @@ class CampaignIT {
                         Baseline.EMPTY,
                         lines::add))
                 .anyMatch(line -> line.startsWith("ratis 3.3.0, local: --system ratis"))
-                .anyMatch(line -> line.startsWith("  faults     kill (all"));
+                .anyMatch(line -> line.startsWith("  faults     kill (all"))
+                .anyMatch(line -> line.equals("  incidents  a kill of all members, the loss of the leader"));
         assertThat(directory().path()).doesNotExist();
     }
 
@@ -301,7 +304,7 @@ class CampaignIT {
     void previewExploresOnlyLocalTargetsThatSupportItAndThatTheMatrixLeavesOpen() throws IOException {
         String etcd = "targets: [{system: etcd, binary: /absent/etcd}]\n";
 
-        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +1 +etcd custom, lock-step +explore"));
+        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +2 +etcd custom, lock-step +explore"));
         assertThat(preview(etcd + "faults: [kill]\nexplore: true")).anyMatch(line -> line.endsWith(" explore"));
         assertThat(preview("targets: [{system: ratis}]")).anyMatch(line -> line.endsWith(" explore"));
         for (String yaml : List.of(
@@ -633,7 +636,7 @@ class CampaignIT {
                         + "echo \"$*\" $(cat \"$last/../last-test.yaml\") >> \"$0.calls\"\n",
                 BUDGET);
 
-        assertThat(Files.readAllLines(runs.resolve("schism.calls")).get(1))
+        assertThat(Files.readAllLines(runs.resolve("schism.calls")).getLast())
                 .contains("target-name: ratis 3.3.0, local", "--baseline ", "fail-fast: true");
     }
 

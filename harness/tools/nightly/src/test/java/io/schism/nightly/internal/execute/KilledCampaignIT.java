@@ -74,7 +74,8 @@ class KilledCampaignIT {
     @Test
     void resumesWithFewerJobsKeepsEveryFinishedRunAndLeavesNothingBehind() throws IOException {
         Files.writeString(runs.resolve("schism"), SCRIPT);
-        Files.writeString(runs.resolve("nightly.yaml"), "targets: [{system: ratis, against: none}]\nfaults: [kill]\n");
+        Files.writeString(
+                runs.resolve("nightly.yaml"), "targets: [{system: ratis, against: none}]\nfaults: [kill@one]\n");
         Path hold = Files.createFile(runs.resolve("schism.hold"));
         CampaignDirectory campaign = CampaignDirectory.named(runs, "killed");
         List<ProcessHandle> orphans = killWithThreeRuns(campaign.path());

@@ -51,8 +51,29 @@ final class SimulatedIncidents {
     /** Writes the fault log of a run, and returns the result of its availability checker. */
     CheckResult store(Path run, TestSpec test) throws IOException {
         List<String> lines = new ArrayList<>();
+        CheckResult availability = play(of(test), lines);
+        Files.write(RunStore.open(run).faultsFile(), lines);
+        return availability;
+    }
+
+    /**
+     * Returns shell commands for a stand-in of Schism. In a run of incidents, they write the log of all incidents, and
+     * set {@code $checkers} to the entry of the availability checker.
+     */
+    String script() {
+        List<String> lines = new ArrayList<>();
+        CheckResult result = play(List.of(Incident.values()), lines);
+        return """
+                if grep -q builtin:incidents "$last/../last-test.yaml"; then
+                  echo '%s' > "$run/faults.jsonl"
+                  checkers='{"checker": "availability", "verdict": "valid", "reason": "", "details": %s, "evidence": [], "parts": []}'
+                fi
+                """.formatted(String.join("\n", lines), Json.line(result.details()));
+    }
+
+    private CheckResult play(List<Incident> incidents, List<String> lines) {
         List<AvailabilityMetrics.Downtime> downtimes = new ArrayList<>();
-        for (Fault fault : of(test).stream()
+        for (Fault fault : incidents.stream()
                 .flatMap(SimulatedIncidents::faultsOf)
                 .limit(maxFaults)
                 .toList()) {
@@ -68,7 +89,6 @@ final class SimulatedIncidents {
                     Map.of(),
                     Optional.empty()));
         }
-        Files.write(RunStore.open(run).faultsFile(), lines);
         return CheckResult.of(
                 "availability",
                 Verdict.VALID,

@@ -163,12 +163,14 @@ class RequirementsTest {
         CampaignTarget target =
                 Plans.target(TARGET, TestSpec.EMPTY, List.of("store"), List.of("pause@leader"), 1, Map.of(), "");
 
-        assertThat(new ScopeAssembler(matrix, matrix.gate(Baseline.EMPTY), CampaignDirectory.named(directory, "night"), true)
+        assertThat(new ScopeAssembler(
+                                matrix, matrix.gate(Baseline.EMPTY), CampaignDirectory.named(directory, "night"), true)
                         .of(List.of(target), List.of(), "", true, false)
                         .tested()
                         .obstacle()
                         .map(ScopeText::obstacle))
-                .hasValueSatisfying(text -> assertThat(text).startsWith("too little was tested: 0 of 1 real-time runs"));
+                .hasValueSatisfying(
+                        text -> assertThat(text).startsWith("too little was tested: 0 of 1 real-time runs"));
     }
 
     private String unmet(String yaml, Map<String, String> leftOut, CampaignRun... runs) throws IOException {

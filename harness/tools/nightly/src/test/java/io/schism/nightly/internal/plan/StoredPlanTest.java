@@ -70,6 +70,28 @@ class StoredPlanTest {
     }
 
     @Test
+    void planOfAnEarlierBuildHasNoIncidents() throws IOException {
+        StoredPlan plan = plan("tonight", Optional.empty());
+
+        StoredPlan earlier = StoredPlan.read(
+                Files.writeString(runs.resolve("plan.json"), plan.json().replace(",\"incidents\":true", "")));
+
+        assertThat(firstRuns(plan).getFirst().incidents()).isTrue();
+        assertThat(firstRuns(earlier)).noneMatch(PlannedRun::incidents);
+        assertThat(earlier.digest()).isNotEqualTo(plan.digest());
+    }
+
+    @Test
+    void failedIncidentsAreRepeatedOnceWithTheirSeed() {
+        addFailure("ratis, local", "set", "incidents", "7");
+
+        assertThat(firstRuns(plan("tonight", Optional.empty())))
+                .filteredOn(PlannedRun::incidents)
+                .extracting(PlannedRun::seed)
+                .containsExactly(7L);
+    }
+
+    @Test
     void seedAloneDeterminesTheRuns() {
         StoredPlan first = plan("first", Optional.of(7L));
         addEarlierCampaign();
@@ -91,7 +113,7 @@ class StoredPlanTest {
     void rebuildsARerunWithoutItsStoredArguments() {
         addFailure("ratis, local", "set", "kill@all", "7");
 
-        assertThat(firstRuns(plan("tonight", Optional.empty())).get(0))
+        assertThat(firstRuns(plan("tonight", Optional.empty())).get(1))
                 .isEqualTo(PlannedRun.of(Plugins.installed(), TARGET, "set", List.of("kill@all"), 7));
         assertThat(plan("tonight", Optional.empty()).json()).doesNotContain("/bin/true");
     }
