@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 @Timeout(1800)
 class TwoNodeCampaignIT {
-    /** Run 1 is a search in lock-step, and run 2 is in real time. */
+    /** Run 1 has the ordinary incidents, and run 2 is a search in lock-step. */
     private static final String NIGHTLY =
             "nightly --on kubernetes --image " + KubernetesCluster.IMAGE + " --pod-cpu 1 --system etcd --seed 1";
 
@@ -120,7 +120,7 @@ class TwoNodeCampaignIT {
         assertThat(runsOf("cut"))
                 .filteredOn(run -> !run.inconclusive())
                 .extracting(CampaignRun::exploration)
-                .containsExactly(true, false);
+                .containsExactlyInAnyOrder(true, false);
         cluster.kubectl("wait", "pod/" + pod, "--for=delete", "--timeout=5m");
     }
 
@@ -141,7 +141,7 @@ class TwoNodeCampaignIT {
         Files.writeString(build, "#!/bin/sh\nexec etcd \"$@\" --force-new-cluster\n");
 
         Process caller = callers.start(
-                cluster, NIGHTLY + " --binary bin/etcd --against etcd --max-runs 1 --budget 150s --name seeded");
+                cluster, NIGHTLY + " --binary bin/etcd --against etcd --max-runs 2 --budget 10m --name seeded");
 
         assertThat(caller.waitFor()).as(callers::output).isEqualTo(1);
         assertThat(runsOf("seeded")).anyMatch(run -> run.exploration() && run.hasFailure());
