@@ -36,6 +36,11 @@ public record ReferenceComparison(
         undecided = List.copyOf(undecided);
     }
 
+    /** Returns a copy with other old failures. */
+    public ReferenceComparison withOld(List<Finding> others) {
+        return new ReferenceComparison(reference, episodes, oldEpisodes, slipped, undecidedEpisodes, others, undecided);
+    }
+
     /**
      * The reference build.
      *

@@ -31,6 +31,8 @@ public record StoredFailure(
                 names = {"no-reference", "same-build", "known-in-reference", "of-library", "unattributed", "reproduced"
                 }),
         @JsonSubTypes.Type(value = Sampled.class, name = "sampled"),
+        @JsonSubTypes.Type(value = OfSettings.class, name = "settings"),
+        @JsonSubTypes.Type(value = NotKept.class, name = "not-kept"),
         @JsonSubTypes.Type(value = Regression.class, name = "regression")
     })
     public sealed interface Basis {}
@@ -48,6 +50,23 @@ public record StoredFailure(
             @Omissible @Nullable Boolean parksDiffered,
             @Omissible @Nullable Sampled decidedBy)
             implements Basis {}
+
+    /** Trials with fewer settings. */
+    public record OfSettings(
+            String basis,
+            String outcome,
+            boolean counts,
+            List<Setting> settings,
+            String symptom,
+            Rate with,
+            Rate without)
+            implements Basis {}
+
+    /** A setting that a failure needs. */
+    public record Setting(String spelling, String file) {}
+
+    /** A data directory that the deployment does not keep. */
+    public record NotKept(String basis, String directory, String reason, String hint, String file) implements Basis {}
 
     /** A failure that is supposed to be fixed. */
     public record Regression(String basis, String reason) implements Basis {}

@@ -36,7 +36,8 @@ public record DataLoss(long time, String node, String directory, String reason, 
         return value;
     }
 
-    static Optional<DataLoss> of(Operation operation) {
+    /** Returns the loss that an operation records; empty for any other operation. */
+    public static Optional<DataLoss> of(Operation operation) {
         return Phase.of(operation).orElse(null) == Phase.DATA_LOST
                         && operation.value() instanceof Map<?, ?> value
                         && value.get("node") instanceof String node

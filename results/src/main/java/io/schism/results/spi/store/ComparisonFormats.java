@@ -122,6 +122,17 @@ public final class ComparisonFormats {
             case ReferenceEvidence.Reproduced _ -> new StoredFailure.Plain("reproduced");
             case ReferenceEvidence.Regression(String reason) -> new StoredFailure.Regression("regression", reason);
             case Sampled trials -> storedTrials(trials);
+            case ReferenceEvidence.OfSettings trials ->
+                new StoredFailure.OfSettings(
+                        "settings",
+                        trials.outcome().id(),
+                        trials.counts(),
+                        map(trials.settings(), it -> new StoredFailure.Setting(it.spelling(), it.file())),
+                        trials.symptom(),
+                        stored(trials.with()),
+                        stored(trials.without()));
+            case ReferenceEvidence.NotKept(String directory, String reason, String hint, String file) ->
+                new StoredFailure.NotKept("not-kept", directory, reason, hint, file);
         };
     }
 
@@ -139,6 +150,18 @@ public final class ComparisonFormats {
                 };
             case StoredFailure.Regression regression -> new ReferenceEvidence.Regression(regression.reason());
             case StoredFailure.Sampled trials -> readTrials(trials);
+            case StoredFailure.OfSettings trials ->
+                new ReferenceEvidence.OfSettings(
+                        StoredFormat.constant(ReferenceEvidence.OfSettings.Outcome.class, trials.outcome()),
+                        trials.counts(),
+                        map(
+                                trials.settings(),
+                                it -> new ReferenceEvidence.OfSettings.Setting(it.spelling(), it.file())),
+                        trials.symptom(),
+                        read(trials.with()),
+                        read(trials.without()));
+            case StoredFailure.NotKept it ->
+                new ReferenceEvidence.NotKept(it.directory(), it.reason(), it.hint(), it.file());
         };
     }
 

@@ -1,6 +1,9 @@
 package io.schism.results.spi.verdict;
 
+import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +22,112 @@ public sealed interface ReferenceEvidence {
         }
     }
 
-    /** The reference is the tested build itself, with the same settings. */
+    /**
+     * No other build is compared, and trials of the same build say which settings the failure needs.
+     *
+     * @param counts whether it counts unless the trials excuse it, as harm to a client does
+     * @param settings those that it needs; empty if the outcome names none
+     * @param symptom the anomaly that the trials have sought, which may be an earlier one with the same cause
+     * @param with the trials with those settings, or else with all
+     * @param without the trials that lacked one of them
+     */
+    record OfSettings(
+            Outcome outcome, boolean counts, List<Setting> settings, String symptom, Trials with, Trials without)
+            implements ReferenceEvidence {
+        /** How the trials have ended. */
+        public enum Outcome {
+            UNTRIED,
+            OUT_OF_TIME,
+            INCONCLUSIVE,
+
+            /** The failure did not recur often enough to tell. */
+            TOO_RARE,
+            NEEDS_NONE,
+
+            /** It needs settings of the user. */
+            NEEDS_OWN,
+
+            /** It needs settings that only Schism has added. */
+            NEEDS_VARIED;
+
+            /** Returns the name in files. */
+            public String id() {
+                return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            }
+        }
+
+        /**
+         * A setting as its author wrote it.
+         *
+         * @param file empty if it is in none
+         */
+        public record Setting(String spelling, String file) {}
+
+        public OfSettings {
+            settings = List.copyOf(settings);
+        }
+
+        /** Returns the evidence before any trial. */
+        public static OfSettings untried(boolean counts) {
+            return new OfSettings(Outcome.UNTRIED, counts, List.of(), "", Trials.NONE, Trials.NONE);
+        }
+
+        /** Returns a copy for trials that could not be played. */
+        public OfSettings inconclusive() {
+            return new OfSettings(Outcome.INCONCLUSIVE, counts, List.of(), symptom, with, without);
+        }
+
+        /** Returns the same trials for another failure. */
+        public OfSettings withCounts(boolean other) {
+            return new OfSettings(outcome, other, settings, symptom, with, without);
+        }
+
+        /** Returns whether the trials have not come to an end. */
+        public boolean isOpen() {
+            return outcome == Outcome.UNTRIED || outcome == Outcome.OUT_OF_TIME || outcome == Outcome.INCONCLUSIVE;
+        }
+
+        /** Returns text such as {@code ETCD_UNSAFE_NO_FSYNC=true (etcd.env)}. */
+        public String describeSettings() {
+            return settings.stream()
+                    .map(each -> each.spelling + (each.file.isEmpty() ? "" : " (" + each.file + ")"))
+                    .collect(Collectors.joining(" and "));
+        }
+
+        @Override
+        public String describe() {
+            String rates = symptom + " recurred in " + with.describe() + " trials with " + describeSettings()
+                    + ", and in " + without.describe() + " without";
+            return switch (outcome) {
+                case UNTRIED -> "not yet tried with fewer settings";
+                case OUT_OF_TIME -> "the time ran out before trials showed whether it needs a setting";
+                case INCONCLUSIVE -> "the trials were inconclusive, so it is unknown whether it needs a setting";
+                case TOO_RARE ->
+                    "it recurred in " + with.describe() + " trials, too rarely to tell whether it needs a setting";
+                case NEEDS_NONE -> "it needs no setting: it recurred in " + without.describe() + " trials without them";
+                case NEEDS_OWN -> rates;
+                case NEEDS_VARIED -> "it needs a setting that only Schism uses: " + rates;
+            };
+        }
+    }
+
+    /**
+     * The failure followed the loss of a data directory that the user's deployment does not keep. Any component is empty
+     * if it is unknown.
+     *
+     * @param reason what the deployment declares, as a clause such as {@code it is on tmpfs}
+     * @param hint how to keep the directory, in the imperative
+     * @param file the name of the file that declares it
+     */
+    record NotKept(String directory, String reason, String hint, String file) implements ReferenceEvidence {
+        @Override
+        public String describe() {
+            return "the data directory " + (directory.isEmpty() ? "" : directory + " ") + "is not kept"
+                    + (reason.isEmpty() ? "" : ": " + reason) + (file.isEmpty() ? "" : " (" + file + ")");
+        }
+    }
+
+    /** The reference is the tested build itself, with the same settings. A campaign lets only harmless failures pass so. */
     record SameBuild() implements ReferenceEvidence {
         @Override
         public String describe() {

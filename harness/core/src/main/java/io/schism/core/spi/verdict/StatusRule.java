@@ -51,7 +51,14 @@ public final class StatusRule {
         return switch (comparison) {
             case ReferenceEvidence.Regression _ -> Status.NEW;
             case ReferenceEvidence _ when inBaseline -> Status.ACCEPTED;
-            case ReferenceEvidence.NoReference _ -> Status.NEW;
+            case ReferenceEvidence.NoReference _, ReferenceEvidence.NotKept _ -> Status.NEW;
+            case ReferenceEvidence.OfSettings trials ->
+                switch (trials.outcome()) {
+                    case NEEDS_OWN -> Status.NEW;
+                    case NEEDS_VARIED -> Status.OLD;
+                    case NEEDS_NONE, TOO_RARE -> trials.counts() ? Status.NEW : Status.OLD;
+                    case UNTRIED, OUT_OF_TIME, INCONCLUSIVE -> trials.counts() ? Status.NEW : Status.UNDECIDED;
+                };
             case ReferenceEvidence.Unattributed _ -> Status.UNDECIDED;
             case ReferenceEvidence.Sampled trials -> remembered(trials.deciding());
             case ReferenceEvidence.SameBuild _,

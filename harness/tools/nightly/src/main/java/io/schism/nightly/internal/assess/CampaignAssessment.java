@@ -18,6 +18,7 @@ import io.schism.results.spi.result.Result;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ import java.util.stream.Stream;
  * and with earlier campaigns, and has the {@link Judge} decide. Immutable.
  */
 public final class CampaignAssessment {
+    private static final String OLD_OR_NEW = "undecided whether this failure is old or new: ";
+
     private final String name;
     private final Path directory;
     private final List<CampaignRun> runs;
@@ -63,11 +66,15 @@ public final class CampaignAssessment {
         this.survey = Survey.of(directory, runs, earlier, gate, knownBugs());
         this.unclassified = Survey.undecided(directory, runs);
         Optional<String> undecided = Stream.concat(
-                        kinds.stream().filter(FindingCard::undecided).map(FindingCard::heading),
+                        kinds.stream()
+                                .filter(FindingCard::undecided)
+                                .map(kind -> kind.failure().comparison() instanceof ReferenceEvidence.OfSettings
+                                        ? "undecided whether your settings cause this failure: " + kind.heading()
+                                        : OLD_OR_NEW + kind.heading()),
                         unclassified.stream()
-                                .map(cause -> cause.id() + " in " + cause.lead().rate()))
-                .findFirst()
-                .map(first -> "undecided whether this failure is old or new: " + first);
+                                .map(cause -> OLD_OR_NEW + cause.id() + " in "
+                                        + cause.lead().rate()))
+                .findFirst();
         Optional<String> missing = Stream.concat(undecided.or(scope::shortfall).stream(), earlier.warnings().stream())
                 .reduce((some, next) -> some + "; " + next);
         this.completeness = new Completeness(directory, runs, campaign.missedEarlyCanary(), missing, gate.maxUnknown());
@@ -119,6 +126,12 @@ public final class CampaignAssessment {
         List<FindingCard> regressions = regressions();
         String all =
                 Formats.count(runs.stream().map(CampaignRun::purpose).distinct().count(), "run");
+        if (!regressions.isEmpty() && regressions.getFirst().ownCause().isPresent()) {
+            return regressions.getFirst().reason()
+                    + (regressions.size() == 1
+                            ? ""
+                            : "; and " + Formats.count(regressions.size() - 1, "other kind") + " of failure");
+        }
         if (!regressions.isEmpty()) {
             return Formats.count(regressions.size(), "kind") + " of failure in " + all
                     + (regressions.size() == 1 ? ": " : ", above all: ")
@@ -159,7 +172,11 @@ public final class CampaignAssessment {
         if (survey.unexplained() > 0) {
             counts.add(Formats.count(survey.unexplained(), "possible new bug"));
         }
-        return String.join(" and ", counts) + " of the reference";
+        boolean compared = survey.causes().stream()
+                .map(cause -> cause.finding().lead().comparison())
+                .anyMatch(evidence -> evidence instanceof ReferenceEvidence.Sampled
+                        || evidence instanceof ReferenceEvidence.Reproduced);
+        return String.join(" and ", counts) + (compared ? " of the reference" : "");
     }
 
     /**
@@ -249,17 +266,19 @@ public final class CampaignAssessment {
 
     /**
      * Returns, by fingerprint, one run to shrink for each violation that is new in this campaign, is neither accepted
-     * nor a known bug, and has not been shrunk yet. Without those, it returns the old ones that harm a client, to learn
+     * nor a known bug nor caused by the user's files, and has not been shrunk yet. Without those, it returns the old ones that harm a client, to learn
      * what they need. An exploration shrinks its own failure.
      */
     public Map<String, CampaignRun> toShrink() {
         Map<String, CampaignRun> selected = new LinkedHashMap<>();
         List<FindingCard> harmfulOld = kinds.stream()
-                .filter(kind -> kind.old() && kind.harm() != ClientHarm.NONE)
+                .filter(kind ->
+                        kind.old() && kind.harm() != ClientHarm.NONE && !Sighting.needsVariedSetting(kind.failure()))
                 .toList();
         for (FindingCard kind : rejected().isEmpty() ? harmfulOld : regressions()) {
             if ((kind.isNew() || (kind.old() && !isShrunk(kind)))
                     && kind.bug().isEmpty()
+                    && kind.ownCause().isEmpty()
                     && kind.reproducer().isEmpty()
                     && !kind.failure().exceedsLimit()) {
                 Stream.concat(Stream.of(kind.representative()), runs.stream())

@@ -1,9 +1,11 @@
 package io.schism.nightly.internal.assess;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
+import io.schism.nightly.internal.store.Diagnoses;
 import io.schism.nightly.internal.store.Explanation;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.SideBySide;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param builds both builds in the steps of a failure in lock-step; null if they were not compared
  * @param entry the entry in the baseline; null if there is none
  * @param expired whether the entry has expired
+ * @param ids its id, followed by those of the other failures that have the same {@link OwnCause}
  */
 public record FindingCard(
         Finding finding,
@@ -50,13 +54,15 @@ public record FindingCard(
         String picture,
         @Nullable SideBySide builds,
         @Nullable KnownBug entry,
-        boolean expired) {
+        boolean expired,
+        List<String> ids) {
 
     private static final String PICTURE = "picture.svg";
 
-    /** Among findings of equal rank: by their label, new before ongoing, earlier in a run before later, frequent first. */
+    /** What the user can fix comes first. Among findings of equal rank: by their label, new before ongoing, earlier in a run before later, frequent first. */
     private static final Comparator<FindingCard> CARD_ORDER = Comparator.comparing(
-                    FindingCard::finding, Finding.WORST_FIRST)
+                    (FindingCard kind) -> kind.accepted() || kind.ownCause().isEmpty())
+            .thenComparing(FindingCard::finding, Finding.WORST_FIRST)
             .thenComparing(FindingCard::harm)
             .thenComparing(kind -> !kind.isNew())
             .thenComparing(FindingCard::precedingFailures)
@@ -88,10 +94,19 @@ public record FindingCard(
         }
     }
 
+    private record Occurrence(CampaignRun run, Finding decision) {
+        Stream<Anomaly> effects() {
+            return decision.failures().stream().map(failure -> Diagnoses.effectOf(run, failure));
+        }
+
+        ClientHarm harm() {
+            return effects().map(ClientHarm::of).min(Comparator.naturalOrder()).orElseThrow();
+        }
+    }
+
     /** Groups the failures of the runs, most urgent first. */
     static List<FindingCard> of(
             Path directory, List<CampaignRun> runs, List<IndexedRun> indexed, EarlierCampaigns earlier, Gate gate) {
-        record Occurrence(CampaignRun run, Finding decision) {}
         Map<List<Object>, List<Occurrence>> groups = new LinkedHashMap<>();
         for (CampaignRun run : runs) {
             for (Finding decision : gate.decide(run)) {
@@ -101,9 +116,12 @@ public record FindingCard(
         }
         List<FindingCard> kinds = new ArrayList<>();
         for (List<Occurrence> all : groups.values()) {
+            Optional<OwnCause> cause = OwnCause.of(all.getFirst().decision.lead());
             Occurrence best = Collections.min(
                     all,
-                    Comparator.comparing((Occurrence each) -> reproducer(directory, each.run, each.decision.id())
+                    Comparator.comparing((Occurrence each) -> cause.isPresent() ? each.harm() : ClientHarm.NONE)
+                            .thenComparing(each -> cause.isPresent() && each.run.inLockStep())
+                            .thenComparing(each -> reproducer(directory, each.run, each.decision)
                                     .isEmpty())
                             .thenComparing(each -> !RunLinks.hasAllFiles(directory, each.run))
                             .thenComparing(each -> !leads(each.run, each.decision.id()))
@@ -133,40 +151,58 @@ public record FindingCard(
                     .filter(run -> run.target().equals(representative.target()) && workloads.contains(run.workload()))
                     .count();
             KnownBug entry = gate.baseline().find(id).orElse(null);
-            Optional<Path> reproducer = reproducer(directory, representative, id);
+            Optional<Path> reproducer = reproducer(directory, representative, decision);
+            Sighting sighting = Sighting.decided(directory, representative, decision);
+            Finding finding = sighting.finding().withReproducer(reproducer);
+            Failure.Card card = card(
+                    directory,
+                    representative,
+                    decision,
+                    earlier.describeBuilds(id, indexed, representative.build()),
+                    RunLinks.command(directory, representative, reproducer));
+            if (cause.isPresent()) {
+                List<Anomaly> symptoms =
+                        all.stream().flatMap(Occurrence::effects).distinct().toList();
+                finding = cause.get().diagnose(sighting, symptoms).withReproducer(reproducer);
+                card = cause.get().lead(card, finding, symptoms);
+            }
             kinds.add(new FindingCard(
-                    Sighting.decided(directory, representative, decision)
-                            .finding()
-                            .withReproducer(reproducer),
+                    finding,
                     representative,
                     new Occurrences(
                             workloads,
-                            group.size(),
+                            group.stream()
+                                    .map(each -> List.of(each.run.purpose(), each.run.started(), each.run.directory()))
+                                    .distinct()
+                                    .count(),
                             group.stream()
                                     .mapToLong(each -> each.decision.failure().count())
                                     .sum(),
                             totalRuns,
                             earlier.campaignsWith(id).stream().findFirst().orElse(""),
                             elsewhere),
-                    card(
-                            directory,
-                            representative,
-                            decision,
-                            earlier.describeBuilds(id, indexed, representative.build()),
-                            RunLinks.command(directory, representative, reproducer)),
+                    card,
                     leads(representative, id) ? picture(directory, representative) : "",
                     TargetChange.storedBy(representative, directory)
                             .map(ChangeReport::failure)
                             .orElse(null),
                     entry,
-                    entry != null && entry.expired(gate.today())));
+                    entry != null && entry.expired(gate.today()),
+                    Stream.concat(Stream.of(best), cause.isPresent() ? all.stream() : Stream.empty())
+                            .map(each -> each.decision.id())
+                            .distinct()
+                            .toList()));
         }
         kinds.sort(CARD_ORDER);
         return kinds;
     }
 
-    /** A new violation has one card for all environments of its build, including lock-step. */
+    /** A new violation has one card for all environments of its build, including lock-step, and so has each cause in the user's files. */
     private static List<Object> keyOf(CampaignRun run, Finding decision) {
+        Optional<OwnCause> cause = OwnCause.of(decision.lead());
+        if (cause.isPresent()) {
+            return List.of(cause.get().keyIn(run), decision.status());
+        }
         boolean proven =
                 decision.status() == Status.NEW && decision.failure().comparison() instanceof ReferenceEvidence.Sampled;
         return proven ? List.of(run.bugOf(decision)) : List.of(decision.id(), run.target(), decision.status());
@@ -197,9 +233,9 @@ public record FindingCard(
     }
 
     /** Returns the reproducer of a failure in a run, relative to the campaign's directory. */
-    private static Optional<Path> reproducer(Path directory, CampaignRun run, String id) {
-        return RunLinks.schedule(run)
-                .or(() -> Optional.of(Path.of(run.directory(), RunLinks.shrunkFile(id)))
+    private static Optional<Path> reproducer(Path directory, CampaignRun run, Finding decision) {
+        return RunLinks.schedule(run, decision.lead())
+                .or(() -> Optional.of(Path.of(run.directory(), RunLinks.shrunkFile(decision.id())))
                         .filter(file -> !run.directory().isEmpty() && Files.isRegularFile(directory.resolve(file))));
     }
 
@@ -220,8 +256,14 @@ public record FindingCard(
         return "failure-" + (id() + "-" + status() + "-" + representative.target()).replaceAll("\\W+", "-");
     }
 
-    ClientHarm harm() {
+    /** Returns the worst harm that was seen. */
+    public ClientHarm harm() {
         return ClientHarm.of(finding.anomaly());
+    }
+
+    /** Returns the setting or the storage that causes it; empty if none is known to. */
+    public Optional<OwnCause> ownCause() {
+        return OwnCause.of(failure());
     }
 
     /** Returns the link to its schedule or its shrunk run, or empty. */
@@ -244,9 +286,10 @@ public record FindingCard(
         return finding.status() == Status.UNDECIDED;
     }
 
-    /** Describes the comparison with the reference build; empty if there was none. */
+    /** Describes the comparison with the reference build, or with fewer settings; empty if there was none. */
     public String comparison() {
         return failure().comparison() instanceof ReferenceEvidence.NoReference
+                        || failure().comparison() instanceof ReferenceEvidence.NotKept
                 ? ""
                 : failure().comparison().describe();
     }
@@ -275,9 +318,9 @@ public record FindingCard(
         return occurrences.before().isEmpty();
     }
 
-    /** Returns the id of the matching known bug, or an empty string. */
+    /** Returns the id of the matching known bug, or an empty string. What the user's setting causes is none. */
     public String bug() {
-        return failure().bug();
+        return ownCause().isPresent() ? "" : failure().bug();
     }
 
     /** Returns the cause, unless the card has it. */
@@ -351,12 +394,15 @@ public record FindingCard(
         return occurrences.describe();
     }
 
+    /** Returns its first violation or, if it has an {@link #ownCause}, the harm and that cause. */
     public String reason() {
         return card.violation();
     }
 
     public String acceptCommand() {
-        return CommandLine.schism(List.of("nightly", "accept", id(), "--reason", "TEXT"));
+        return CommandLine.schism(Stream.of(List.of("nightly", "accept"), ids, List.of("--reason", "TEXT"))
+                .flatMap(List::stream)
+                .toList());
     }
 
     public String report() {

@@ -2,6 +2,8 @@ package io.schism.nightly.internal.assess;
 
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,10 +21,27 @@ public final class RunLinks {
 
     /** Returns the schedule of a failed search, relative to the campaign's directory. */
     public static Optional<Path> schedule(CampaignRun run) {
-        return Optional.of(Path.of(run.directory(), "reproducer.schedule"))
-                .filter(_ -> run.exploration()
-                        && run.hasFailure()
-                        && !run.directory().isEmpty());
+        return run.failures().stream().findFirst().flatMap(first -> schedule(run, first));
+    }
+
+    /** Returns the schedule of one failure of a search, relative to the campaign's directory. */
+    static Optional<Path> schedule(CampaignRun run, Failure failure) {
+        if (!run.exploration() || run.directory().isEmpty()) {
+            return Optional.empty();
+        }
+        return run.countedFindings().stream()
+                .filter(listed -> listed.anomaly().equals(failure.anomaly())
+                        && listed.bug().equals(failure.bug()))
+                .findFirst()
+                .map(listed -> listedSchedule(run, listed))
+                .orElseGet(() -> Optional.of(Path.of(run.directory(), "reproducer.schedule")));
+    }
+
+    /** Returns the schedule of a failure that a search has listed, relative to the campaign's directory. */
+    static Optional<Path> listedSchedule(CampaignRun run, Finding listed) {
+        return Optional.of(listed.reproducerName())
+                .filter(name -> name.matches("\\w[\\w./-]*"))
+                .map(name -> Path.of(run.directory(), name));
     }
 
     /** Returns the file in which {@code schism shrink} stores the reproducer of a failure, relative to its run. */

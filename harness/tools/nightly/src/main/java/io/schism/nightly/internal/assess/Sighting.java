@@ -9,6 +9,7 @@ import io.schism.nightly.internal.store.Diagnoses;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -59,7 +60,8 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
         Harm harm = ClientHarm.rankOf(effects.get(0));
         Finding diagnosed = decision.restated(
                 decision.status(), harm, decision.failures(), effects, 1, Diagnoses.of(run, worstFirst.get(0)));
-        return new Sighting(campaign, run, diagnosed.at(decision.id(), run.tested(), RunLinks.schedule(run)));
+        return new Sighting(
+                campaign, run, diagnosed.at(decision.id(), run.tested(), RunLinks.schedule(run, decision.lead())));
     }
 
     /** Completes a finding that a run has {@linkplain Finding#passedOver passed over} with its id and its target. */
@@ -67,10 +69,8 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
         Failure lead = listed.lead();
         Failure failure = new Failure(run.workload(), lead.anomaly(), lead.bug(), lead.count(), lead.message())
                 .withComparison(lead.comparison());
-        Optional<Path> schedule = Optional.of(listed.reproducerName())
-                .filter(name -> name.matches("\\w[\\w./-]*"))
-                .map(name -> Path.of(run.directory(), name));
-        Finding named = listed.at(Fingerprint.of(run.target(), failure), run.tested(), schedule);
+        Finding named =
+                listed.at(Fingerprint.of(run.target(), failure), run.tested(), RunLinks.listedSchedule(run, listed));
         return new Sighting(
                 campaign, run, named.restated(listed.status(), ClientHarm.rankOf(listed.anomaly()), failure));
     }
@@ -171,7 +171,15 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
         if (risk() == ClientHarm.NONE) {
             return Exposure.NO_HARM;
         }
-        return needs().shrunk() && !needs().ownSettings() ? Exposure.OTHER_SETTINGS : Exposure.OWN_SETTINGS;
+        return needsVariedSetting(finding.lead()) || (needs().shrunk() && !needs().ownSettings())
+                ? Exposure.OTHER_SETTINGS
+                : Exposure.OWN_SETTINGS;
+    }
+
+    /** Returns whether trials have shown that a failure needs a setting which only Schism has added. */
+    static boolean needsVariedSetting(Failure failure) {
+        return failure.comparison() instanceof ReferenceEvidence.OfSettings trials
+                && trials.outcome() == ReferenceEvidence.OfSettings.Outcome.NEEDS_VARIED;
     }
 
     /** Returns whether the same software has had the cause of both. */

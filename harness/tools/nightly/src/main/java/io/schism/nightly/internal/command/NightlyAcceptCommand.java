@@ -7,19 +7,23 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.assess.CampaignIndex;
 import io.schism.nightly.internal.assess.IndexedRun;
+import io.schism.nightly.internal.assess.OwnCause;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -92,10 +96,13 @@ final class NightlyAcceptCommand extends Subcommand {
             throw new UsageException("--max-violations (" + maxViolations.orElseThrow() + ") must be at least 1");
         }
         Map<String, String> known = knownFailures();
+        ids = ids.stream()
+                .flatMap(id -> Stream.concat(Stream.of(id), sameCard(id).stream()))
+                .distinct()
+                .toList();
         try {
             Baseline present = new Baseline(Files.exists(baseline) ? BaselineFile.read(baseline) : List.of());
             List<KnownBug> entries = ids.stream()
-                    .distinct()
                     .map(id -> entry(present, id, known.getOrDefault(id, "")))
                     .toList();
             BugCatalog catalog = BugCatalog.of(plugins());
@@ -129,6 +136,24 @@ final class NightlyAcceptCommand extends Subcommand {
                     .with("max-violations", maxViolations.map(String::valueOf).orElse(""));
         } catch (InputException e) {
             throw new UsageException("--" + e.getMessage(), e); // each key is named like its option
+        }
+    }
+
+    /** Returns the ids that share a card with one in the latest campaign that has it, because one setting causes them. */
+    private List<String> sameCard(String id) {
+        return CampaignDirectory.all(runs).stream()
+                .map(NightlyAcceptCommand::runsIfReadable)
+                .filter(all -> all.stream().anyMatch(run -> run.fingerprints().contains(id)))
+                .max(Comparator.comparing(all -> all.getLast().started()))
+                .map(all -> OwnCause.idsBeside(id, all))
+                .orElse(List.of());
+    }
+
+    private static List<CampaignRun> runsIfReadable(CampaignDirectory campaign) {
+        try {
+            return campaign.runs();
+        } catch (RunStoreException e) {
+            return List.of(); // looking up the descriptions has reported it
         }
     }
 

@@ -89,9 +89,9 @@ final class RunPreparer {
         }
     }
 
-    /** A survey continues past every failure. Other local runs keep their data, in case their failure is new. */
+    /** A run on the user's cluster goes on to its later faults, which may turn a broken rule into harm. Other local runs keep their data, in case their failure is new. */
     private TestSpec withFailureHandling(TestSpec test, CampaignTarget target) {
-        if (target.unchanged()) {
+        if (target.isUsersCluster()) {
             return test.withDefault(TestKey.FAIL_FAST, false);
         }
         boolean hasLocalData = plugins.environment(test.get(TestKey.ENV)).placement() == Placement.PROCESSES

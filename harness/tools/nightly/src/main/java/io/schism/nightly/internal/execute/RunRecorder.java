@@ -162,7 +162,7 @@ final class RunRecorder {
                 .map(read::with)
                 .orElse(read);
         if (planned.exploration()) {
-            return run; // a search has compared its own failures
+            return target.map(found -> triage.presumeSearch(run, found)).orElse(run);
         }
         CampaignRun presumed =
                 target.map(found -> triage.presume(run, found, gate)).orElse(run);
@@ -179,7 +179,7 @@ final class RunRecorder {
      */
     private boolean rejectsOnlyReference(CampaignJob job, PlannedRun planned) {
         if (CampaignTarget.named(planned.target(), targets)
-                .filter(target -> target.builds().hasReference() && !target.unchanged())
+                .filter(CampaignTarget::comparesBuilds)
                 .isEmpty()) {
             return false;
         }

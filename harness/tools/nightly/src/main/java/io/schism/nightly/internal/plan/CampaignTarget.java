@@ -132,14 +132,30 @@ public record CampaignTarget(
                 .map(system -> new RunRequest.Tested(system, software, runsName.equals(exploredAs)));
     }
 
-    /** Returns whether this is its own reference, so that none of its failures can be a regression. */
+    /** Returns whether the user has not changed the build, whatever its settings are. No reference excuses it then. */
     public boolean unchanged() {
-        return builds.identical() && changedSettings().isEmpty();
+        return builds.identical();
     }
 
-    /** Returns the names of the settings that the reference runs without. Kept settings are no part of the change. */
+    /** Returns whether its failures are compared with another build. */
+    public boolean comparesBuilds() {
+        return builds.hasReference() && !unchanged();
+    }
+
+    /** Returns whether it stands for a cluster that the user runs: an unchanged build, or a deployment. */
+    public boolean isUsersCluster() {
+        return unchanged()
+                || (!builds.hasReference()
+                        && (keepsSettings()
+                                || Stream.of(TestKey.COMPOSE, TestKey.IMAGE, TestKey.HOSTS)
+                                        .anyMatch(options::has)));
+    }
+
+    /** Returns the names of the settings that another build runs without. Kept settings are no part of the change. */
     public Set<String> changedSettings() {
-        return keepsSettings() ? Set.of() : options.get(TestKey.SET).keySet();
+        return keepsSettings() || unchanged()
+                ? Set.of()
+                : options.get(TestKey.SET).keySet();
     }
 
     /** Returns whether its runs have only the user's settings. */
@@ -223,8 +239,9 @@ public record CampaignTarget(
     private String describeComparison() {
         if (!builds.hasReference() && versionOfKnownBugs().isPresent()) {
             return name
-                    + ": no reference, so every failure that is not in the baseline counts, except the known bugs of "
-                    + builds.tested().description() + " if this is its official image";
+                    + ": every failure that is not in the baseline counts; in the official image of "
+                    + builds.tested().description()
+                    + ", only harm that no known bug explains, and what your settings cause";
         }
         if (!builds.hasReference()) {
             return name + ": "
@@ -233,8 +250,8 @@ public record CampaignTarget(
                             : builds.problem());
         }
         if (unchanged()) {
-            return name + ": survey of " + builds.tested().description()
-                    + "; nothing is changed, so its failures are listed as old";
+            return name + ": " + builds.tested().description()
+                    + ", unchanged; harm to a client counts, unless a known bug or the baseline explains it";
         }
         return name + ": " + builds.tested().description() + " against "
                 + builds.reference().description() + (builds.released() ? ", the release that it derives from" : "")

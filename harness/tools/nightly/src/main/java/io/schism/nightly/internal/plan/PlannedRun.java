@@ -173,13 +173,13 @@ public record PlannedRun(
     /** Returns a run of {@code schism explore} on a target that {@linkplain CampaignTarget#explores is explored}. */
     static PlannedRun exploring(CampaignTarget target, long seed) {
         TestSpec keys = target.lockStepOptions();
-        // Lock-step runs no image, so it surveys the release of the same version.
+        // Lock-step runs no image, so it searches the release of the same version.
         Optional<String> reference = target.options().has(TestKey.IMAGE)
                 ? keys.find(TestKey.BINARY)
                 : Optional.of(target.builds().against()).filter(program -> !program.isEmpty());
         TestSpec test =
                 keys.only(LOCK_STEP_KEYS::contains).with(TestKey.SEED, seed).withOptional(TestKey.AGAINST, reference);
-        if (target.keepsSettings()) {
+        if (target.keepsSettings() || (reference.isPresent() && !target.comparesBuilds())) {
             test = test.without(TestKey.SET).withOptional(TestKey.SET_BOTH, test.find(TestKey.SET));
         }
         return new PlannedRun(

@@ -85,7 +85,8 @@ final class CampaignJunit {
                     && runs.stream()
                             .anyMatch(run ->
                                     run.target().equals(kind.representative().target())
-                                            && run.fingerprints().contains(kind.id()))) {
+                                            && kind.ids().stream().anyMatch(run.fingerprints()::contains))) {
+                kind.ownCause().ifPresent(_ -> rejected.add(kind.id() + ": " + kind.reason()));
                 text.append(kind.title() + "\n" + String.join("\n", kind.card().lines()) + "\n\n");
             }
         }

@@ -17,6 +17,7 @@ import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
@@ -24,7 +25,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -205,7 +208,44 @@ public record CampaignRun(
 
     /** Returns the failures that a search has continued past because the reference has them too. */
     public List<Finding> oldFindings() {
-        return explanation.search() == null ? List.of() : explanation.search().old();
+        return listed().filter(finding -> !counts(finding)).toList();
+    }
+
+    /** Returns the failures that a search has only listed, but that are among the {@link #failures} of its campaign. */
+    public List<Finding> countedFindings() {
+        return listed().filter(CampaignRun::counts).toList();
+    }
+
+    private Stream<Finding> listed() {
+        return explanation.search() == null ? Stream.empty() : explanation.search().old().stream();
+    }
+
+    private static boolean counts(Finding listed) {
+        return listed.lead().comparison() instanceof ReferenceEvidence.NoReference;
+    }
+
+    /** Returns a copy of a search in which some of the {@link #oldFindings} are failures instead. */
+    public CampaignRun counting(Predicate<Finding> selected) {
+        ReferenceComparison search = explanation.search();
+        if (search == null || search.old().stream().noneMatch(selected)) {
+            return this;
+        }
+        List<Finding> listed = new ArrayList<>();
+        List<Failure> all = new ArrayList<>(failures());
+        Map<String, Diagnosis> diagnoses = new HashMap<>(explanation.diagnoses());
+        for (Finding finding : search.old()) {
+            Failure lead = finding.lead();
+            if (selected.test(finding)) {
+                Failure failure = new Failure(workload(), lead.anomaly(), lead.bug(), lead.count(), lead.message());
+                all.add(failure);
+                diagnoses.putIfAbsent(Diagnoses.keyOf(failure), finding.diagnosis());
+                lead = lead.withComparison(failure.comparison());
+            }
+            listed.add(finding.restated(finding.status(), finding.harm(), lead));
+        }
+        return copy(
+                resultOf(all.getFirst().message(), Failure.merge(all.stream()), problems(), scope()),
+                explanation.withDiagnoses(diagnoses, explanation.excused()).with(search.withOld(listed)));
     }
 
     /** Returns {@link Explanation#excused}. */

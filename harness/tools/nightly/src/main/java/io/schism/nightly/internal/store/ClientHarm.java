@@ -2,8 +2,10 @@ package io.schism.nightly.internal.store;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.check.Harm;
+import io.schism.checkers.spi.raft.RaftRule;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The {@link Harm} of an anomaly as an operator would name it, from the most to the least harmful. */
 public enum ClientHarm {
@@ -46,6 +48,26 @@ public enum ClientHarm {
     /** Returns the harm by which an anomaly is ranked. A cycle that amounts to a stale read counts as one. */
     public static Harm rankOf(Anomaly anomaly) {
         return of(anomaly) == STALE_READ ? Harm.WRONG_RESULT : Harm.of(anomaly);
+    }
+
+    /** Returns whether an anomaly is a rule of Raft that a member breaks by relying on what it has not synced. */
+    public static boolean isMissingSync(Anomaly anomaly) {
+        return isAmong(
+                anomaly, RaftRule.TERM_SYNCED, RaftRule.VOTE_SYNCED, RaftRule.ACK_SYNCED, RaftRule.LEADER_SYNCED);
+    }
+
+    /** Returns whether an anomaly is a broken rule of Raft about durability. */
+    public static boolean endangersData(Anomaly anomaly) {
+        return isMissingSync(anomaly)
+                || isAmong(
+                        anomaly,
+                        RaftRule.TERM_SURVIVES_RESTART,
+                        RaftRule.VOTE_SURVIVES_RESTART,
+                        RaftRule.ACK_SURVIVES_RESTART);
+    }
+
+    private static boolean isAmong(Anomaly anomaly, RaftRule... rules) {
+        return Stream.of(rules).anyMatch(rule -> rule.id().equals(anomaly.id()));
     }
 
     /** Returns the name in files. */

@@ -5,6 +5,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.spec.Need;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -45,6 +46,21 @@ public final class Diagnoses {
                         && failure.bug().isEmpty()
                 ? of(run, failure).leadsTo()
                 : failure.anomaly();
+    }
+
+    /** Returns whether a run had a power failure that may have preceded one of its failures. */
+    public static boolean followsPowerFailure(CampaignRun run, Failure failure) {
+        if (failure.cause() == Cause.Rule.POWER_LOSS
+                || of(run, failure).needs().faults().contains(Need.POWER_FAILURE)) {
+            return true;
+        }
+        // What a power failure has lost may show only after later faults. These rules prove that something is lost.
+        return run.failures().stream()
+                .filter(other ->
+                        ClientHarm.endangersData(other.anomaly()) && !ClientHarm.isMissingSync(other.anomaly()))
+                .filter(other -> of(run, other).needs().faults().contains(Need.POWER_FAILURE))
+                .anyMatch(other ->
+                        other.time().orElse(Long.MAX_VALUE) <= failure.time().orElse(Long.MAX_VALUE));
     }
 
     /** Returns a copy of a run in which the failures with an id have other needs. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What a campaign knows about the failures of the reference build of one target. Not thread-safe. */
 final class ReferenceBuild {
@@ -41,7 +42,10 @@ final class ReferenceBuild {
     ReferenceBuild(CampaignTarget target, BugCatalog catalog) {
         this.target = target;
         this.catalog = catalog;
-        this.knownBugs = new Baseline(catalog.baseline().stream()
+        // A change may consist of a setting. Without a change, a defect is the release's, whichever setting exposes it.
+        Stream<KnownBug> defects =
+                catalog.recognizable().stream().filter(bug -> !bug.documented() && !target.comparesBuilds());
+        this.knownBugs = new Baseline(Stream.concat(catalog.baseline().stream(), defects)
                 .filter(bug -> target.options().find(TestKey.SYSTEM).equals(Optional.of(bug.system()))
                         && target.versionOfKnownBugs().filter(bug::affects).isPresent())
                 .toList());
@@ -51,7 +55,7 @@ final class ReferenceBuild {
         return target;
     }
 
-    /** Returns the bugs that are listed for its version and the default settings, whether or not it is a release. */
+    /** Returns the bugs that are listed for its version and may excuse a failure, whether or not it is a release. */
     Baseline knownBugs() {
         return knownBugs;
     }

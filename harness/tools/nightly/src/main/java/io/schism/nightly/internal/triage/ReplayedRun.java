@@ -4,6 +4,7 @@ import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.process.RunProcess;
@@ -95,6 +96,18 @@ record ReplayedRun(
     /** Returns whether it has checked enough to show such a failure. */
     boolean couldShow(Failure failure) {
         return incomplete.isEmpty() || (unmeasured && !failure.exceedsLimit());
+    }
+
+    /** Like {@link #couldShow}, but a rule of Raft must also have been applied, which other settings can prevent. */
+    boolean hasChecked(Failure failure) {
+        return couldShow(failure)
+                && (Harm.of(failure.anomaly()) != Harm.BROKEN_RULE
+                        || directory.flatMap(run -> RunStore.open(run).readChecks()).stream()
+                                .flatMap(checks -> checks.find(ProtocolReport.NAME).stream())
+                                .flatMap(part -> part.details(ProtocolReport.class).stream())
+                                .allMatch(report -> report.cases()
+                                                .getOrDefault(failure.anomaly().id(), 0L)
+                                        > 0));
     }
 
     /** Returns whether it has a matching failure, excused or not. */

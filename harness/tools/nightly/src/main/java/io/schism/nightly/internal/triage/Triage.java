@@ -49,11 +49,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares the real-time failures of a campaign with their reference builds. Only {@link #stop} is thread-safe.
+ * Gathers the evidence on the failures of a campaign: from the reference if the build is changed, and else from trials
+ * with fewer settings. Only {@link #stop} is thread-safe.
  */
 public final class Triage {
 
@@ -76,6 +78,7 @@ public final class Triage {
     private final List<ReferenceTrials> trials = new ArrayList<>();
 
     private final RunReports reports;
+    private final SettingTriage settings;
 
     /** The distance between the ordinals of this shard's comparisons, by which all shards share one error bound. */
     private final int ordinalStep;
@@ -122,6 +125,7 @@ public final class Triage {
                 .orElse(0);
         this.progress = progress;
         this.catalog = BugCatalog.of(plugins);
+        this.settings = new SettingTriage(plugins, catalog, this.targets, campaignDirectory, progress);
         this.canaries = new EntryCanaries(
                 time.total().dividedBy(CANARY_BUDGET_DIVISOR),
                 () -> holdsAlone(() -> time.hasTimeForRun(Duration.ZERO)),
@@ -161,7 +165,7 @@ public final class Triage {
         return referenceOf(target)
                 .tolerating(accepted)
                 .plus(campaignDirectory.runs().stream()
-                        .filter(run -> run.target().equals(target.name()))
+                        .filter(run -> target.comparesBuilds() && run.target().equals(target.name()))
                         .flatMap(run -> run.failures().stream())
                         .filter(failure -> StatusRule.of(failure.comparison()) == Status.OLD)
                         .map(failure -> KnownBug.of(Fingerprint.of(target.name(), failure), "the reference has it too"))
@@ -178,16 +182,21 @@ public final class Triage {
                 .decide(run).stream().filter(Finding::passes).map(Finding::id).toList();
         CampaignRun presumed = run;
         for (Finding decision : gate.decide(run)) {
-            // A deployment that does not keep its data is at fault, whatever the reference does on it.
-            if (decision.failure().exceedsLimit()
-                    || decision.failure().cause() == Cause.Rule.DATA_NOT_KEPT
-                    || (!target.builds().hasReference() && !known.contains(decision.id()))) {
+            if (decision.failure().exceedsLimit()) {
                 continue;
             }
-            if (known.contains(decision.id())) {
+            if (decision.failure().cause() == Cause.Rule.DATA_NOT_KEPT) {
+                // A deployment that does not keep its data is at fault, whatever the reference does on it.
+                Optional<RunDirectory> stored = run.trustedDirectory()
+                        .map(campaignDirectory.path()::resolve)
+                        .map(RunStore::open);
+                presumed = presumed.withComparison(
+                        decision.failures(), settings.clusterOf(target).notKept(stored));
+            } else if (known.contains(decision.id())) {
                 presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.KnownInReference());
-            } else if (target.unchanged()) {
-                presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.SameBuild());
+            } else if (!target.comparesBuilds()) {
+                presumed = presumed.withComparison(
+                        decision.failures(), settings.clusterOf(target).presume(run, decision));
             } else if (!decision.passes()
                     && (!run.rehearsal() || !decision.failure().bug().isEmpty())) {
                 // A rehearsal runs both builds, so it gets no trials. Those of other runs can decide a known bug.
@@ -197,18 +206,23 @@ public final class Triage {
         return presumed;
     }
 
+    /** Returns a search with the failures that count although it has only listed them. It compares builds itself. */
+    public CampaignRun presumeSearch(CampaignRun search, CampaignTarget target) {
+        return target.comparesBuilds() ? search : settings.clusterOf(target).presumeSearch(search);
+    }
+
     /** Returns a run that is about to be recorded as the evidence of the whole campaign decides it. */
     public CampaignRun decide(CampaignRun run, Gate gate) {
         return CampaignFindings.knownTo(campaignDirectory, gate)
                 .plus(CampaignFindings.of(List.of(run), gate))
-                .appliedTo(run, gate);
+                .appliedTo(settings.completed(run), gate);
     }
 
     /** Applies the evidence of the whole campaign to all recorded runs. */
     private void settle(Gate gate) {
         CampaignFindings findings = CampaignFindings.knownTo(campaignDirectory, gate);
         for (CampaignRun run : campaignDirectory.runs()) {
-            CampaignRun decided = findings.appliedTo(run, gate);
+            CampaignRun decided = findings.appliedTo(settings.completed(run), gate);
             if (!decided.equals(run)) {
                 disk.retryIfFull(time, () -> campaignDirectory.update(decided));
                 reports.reviseIfChanged(run, decided, gate);
@@ -248,6 +262,7 @@ public final class Triage {
                 examined.add(recorded);
                 // The trials of the runs before it may have decided its failures.
                 CampaignRun run = verifyEntries(recordOf(recorded::isSameAttempt), gate);
+                settings.examine(run, gate, new SettingReplays(gate));
                 startTrials(run, gate)
                         .ifPresent(started -> play(
                                 started,
@@ -285,7 +300,7 @@ public final class Triage {
                 && run.plannedTest()
                 && !run.rehearsal()
                 && CampaignTarget.named(run.target(), targets)
-                        .filter(target -> target.builds().hasReference() && !target.unchanged())
+                        .filter(CampaignTarget::comparesBuilds)
                         .isPresent();
     }
 
@@ -418,11 +433,7 @@ public final class Triage {
                     run,
                     subject.incident(),
                     referenceOf(subject.target()),
-                    new Replayer.Options(
-                            plugins,
-                            schism,
-                            subject.overrides(),
-                            subject.directory().resolve(CampaignDirectory.TRIALS)),
+                    replayOptions(subject),
                     new Replays(subject.target(), subject.directory(), gate));
             undecided.forEach(started::add);
             trials.add(started);
@@ -459,6 +470,48 @@ public final class Triage {
     private void store(ReferenceTrials series, Gate gate) {
         campaignDirectory.update(series.applyTo(recordOf(series::areOf)));
         settle(gate);
+    }
+
+    private Replayer.Options replayOptions(FailingRun subject) {
+        return new Replayer.Options(
+                plugins, schism, subject.overrides(), subject.directory().resolve(CampaignDirectory.TRIALS));
+    }
+
+    /** Lends the machine, the budget and the records to trials with fewer settings. */
+    private final class SettingReplays implements SettingTriage.Context {
+        private final Gate gate;
+
+        SettingReplays(Gate gate) {
+            this.gate = gate;
+        }
+
+        @Override
+        public Replayer.Options optionsFor(FailingRun subject) {
+            return replayOptions(subject);
+        }
+
+        @Override
+        public ReferenceTrials.Context replaysOf(FailingRun subject) {
+            return new Replays(subject.target(), subject.directory(), gate);
+        }
+
+        @Override
+        public boolean allowsTrial(boolean inOvertime) {
+            return holdsAlone(() -> inOvertime ? time.allowsTrial() : time.hasTimeForRun(Duration.ZERO));
+        }
+
+        @Override
+        public void update(CampaignRun run, UnaryOperator<CampaignRun> change) {
+            disk.retryIfFull(time, () -> campaignDirectory.update(change.apply(recordOf(run::isSameAttempt))));
+            settle(gate);
+            reviseReport(recordOf(run::isSameAttempt), gate);
+        }
+
+        @Override
+        public void announce(String line) {
+            beforeComparison.run();
+            progress.accept(line);
+        }
     }
 
     /** Plays the replays of one run, and stores them in its directory. */
