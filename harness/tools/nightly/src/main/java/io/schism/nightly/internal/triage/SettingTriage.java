@@ -2,7 +2,6 @@ package io.schism.nightly.internal.triage;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.InputException;
-import io.schism.core.spi.options.OwnSettings;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.assess.Gate;
@@ -74,7 +73,7 @@ final class SettingTriage {
 
     OwnCluster clusterOf(CampaignTarget target) {
         return clusters.computeIfAbsent(
-                target.name(), _ -> new OwnCluster(target, catalog, OwnSettings.of(target.options(), plugins)));
+                target.name(), _ -> new OwnCluster(target, catalog, target.ownSettings(plugins)));
     }
 
     /** Returns a run with what the trials so far have shown about its failures. */

@@ -22,13 +22,16 @@ import io.schism.nightly.internal.replay.RunReproducer;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.result.Attribution;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
@@ -117,6 +120,10 @@ public final class SimulatedCampaign {
     boolean unchanged;
 
     final SimulatedIncidents incidents = new SimulatedIncidents();
+
+    /** The failures that each search lists as old. */
+    List<Finding> listed = List.of();
+
     MachineCapacity capacity = MachineCapacity.SINGLE;
     Function<TestSpec, Duration> duration = test -> Duration.ofMinutes(1);
 
@@ -147,7 +154,7 @@ public final class SimulatedCampaign {
                 explores ? "etcd 3.7.5 custom, lock-step" : "",
                 new PinnedBuilds(
                         new PinnedBuilds.Build("new", version, ""),
-                        new PinnedBuilds.Build("old", referenceVersion, ""),
+                        new PinnedBuilds.Build("old", unchanged ? version : referenceVersion, ""),
                         REFERENCE,
                         false,
                         unchanged,
@@ -277,6 +284,11 @@ public final class SimulatedCampaign {
                                 List.of(),
                                 RunInfo.configurationOf(test, TestSpec.EMPTY),
                                 Map.of(KnownBugs.BUILD, build)));
+                if (!listed.isEmpty() && test.has(TestKey.AGAINST)) {
+                    var reference = new ReferenceComparison.Build(system, "", unchanged, REFERENCE);
+                    RunFile.COMPARISON.write(
+                            run, new ReferenceComparison(reference, EPISODES, 1, 0, 0, listed, List.of()));
+                }
                 if (nodeLog.isPresent()) {
                     Files.writeString(
                             Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), nodeLog.get());
