@@ -2,11 +2,19 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.spi.json.Json;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.cli.CommandRun;
+import io.schism.explore.internal.compare.Catalog;
+import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.LockStep;
+import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.ratis.internal.RatisProvider;
+import io.schism.results.spi.spec.KnownBug;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -14,6 +22,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,6 +138,53 @@ class SeededRatisIT {
         try (EpisodePool pool = new EpisodePool(RATIS, Optional.empty(), 1)) {
             assertThat(SingleScenario.play(pool, "crash-purge").steps())
                     .anyMatch(step -> step.toString().matches("crash-at n. unlink file=.*/log_# skip=1"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            workload=store  | request n1 put {"key":"k","value":"v"} | retry n1 put {"key":"k","value":"v"}
+            workload=append | write n1 call=1                        | write n1 call=1
+            """)
+    void aSnapshotExplainsOnlyTheRetryOfAWriteThatItContains(String workload, String write, String retry)
+            throws IOException {
+        Path forgetful =
+                buildWith("impl/RetryCacheImpl$CacheEntry.class", "isFailed", Opcodes.ICONST_1, Opcodes.IRETURN);
+        String restart = "compact n1\ncrash n1\ntimeout n1";
+        String cluster = "system ratis\ncluster voters=1 " + workload + "\nset election-timeout=300ms";
+
+        assertThat(bugsBehind(Optional.empty(), cluster, write, restart, retry, "read n1"))
+                .containsOnly("ratis-retry-applied-twice");
+        assertThat(bugsBehind(Optional.of(forgetful), cluster, restart, write, retry, "read n1"))
+                .containsOnly("");
+        assertThat(bugsBehind(Optional.of(forgetful), cluster, write, restart, retry, retry, "read n1"))
+                .containsOnly("");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"store", "append"})
+    void theKnownStaleReadOfASingleVoterHidesNoOther(String workload) throws IOException {
+        Path hasty = buildWith("impl/LeaderStateImpl.class", "isReady", Opcodes.ICONST_1, Opcodes.IRETURN);
+        String schedule = KnownBugs.resource(new RatisProvider(), "ratis-single-voter-stale-read.schedule")
+                .orElseThrow()
+                .replace("disks=on", "workload=" + workload);
+
+        assertThat(bugsBehind(Optional.empty(), schedule)).containsOnly("ratis-single-voter-stale-read");
+        assertThat(bugsBehind(Optional.of(hasty), schedule)).containsOnly("");
+    }
+
+    /** Returns the known bug behind each violation that a client has seen, or an empty string. */
+    private static List<String> bugsBehind(Optional<Path> build, String... lines) throws IOException {
+        ScheduleFile schedule = ScheduleFile.parse(String.join("\n", lines));
+        try (EpisodePool pool = new EpisodePool(RATIS, build.map(Path::toString), 1)) {
+            pool.open(Optional.empty());
+            Episode episode = pool.runFresh(schedule.shape(), Stepper.Script.of(schedule.steps()));
+            Map<String, String> description = pool.describe(schedule.shape().settings());
+            return episode.violations().stream()
+                    .filter(violation -> Harm.of(violation.anomaly()).compareTo(Harm.OUTAGE) < 0)
+                    .map(violation -> Catalog.bugBehind(new RatisProvider(), Hit.of(episode, violation), description))
+                    .map(bug -> bug.map(KnownBug::id).orElse(""))
+                    .toList();
         }
     }
 

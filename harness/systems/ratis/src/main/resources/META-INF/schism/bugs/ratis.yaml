@@ -145,10 +145,10 @@
 - id: ratis-single-voter-stale-read
   reason: A single voter serves a stale linearizable read after a restart
   versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0, 3.3.1]
-  symptoms:
+  leads-to: stale-read
+  match:
     - anomaly: [stale-read, G-single-item-realtime]
-      needs: restart
-      settings: {nodes: 1}
+      evidence: {soleVoterNotReady: true}
   workaround: run at least three voters
   standalone: findings/ratis-single-voter-stale-read.sh
   reproducer: ratis-single-voter-stale-read.schedule
@@ -229,12 +229,9 @@
 - id: ratis-retry-applied-twice
   reason: A leader that has restarted from a snapshot applies a retried write again
   versions: [3.2.2, 3.3.0]
-  settings: {client: ratis}
-  symptoms:
-    - anomaly: [write-applied-twice, duplicate-elements]
-      needs: [retry, restart]
-    - anomaly: [write-applied-twice, duplicate-elements]
-      needs: [retry, snapshot]
+  match:
+    - anomaly: [write-applied-twice, duplicate-elements, unexpected-write]
+      evidence: {attemptInSnapshot: true}
   workaround: detect duplicates in the state machine, by client ID and call ID, and keep those in its snapshots
   workaround-by: state-machine
   reproducer:

@@ -6,8 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
@@ -45,6 +47,18 @@ final class DivisionState {
             state.put("unreadable", e.getClass().getSimpleName());
         }
         return state;
+    }
+
+    /** Returns whether a server is the only voter, and has yet to commit an entry as the leader of its term. */
+    static boolean isUnreadySoleVoter(RaftServer.Division division) {
+        RaftConfiguration configuration = division.getRaftConf();
+        String self = division.getId().toString();
+        return Stream.of(configuration.getCurrentPeers(), configuration.getPreviousPeers())
+                        .flatMap(Collection::stream)
+                        .map(peer -> peer.getId().toString())
+                        .collect(Collectors.toSet())
+                        .equals(Set.of(self))
+                && !division.getInfo().isLeaderReady();
     }
 
     private static String names(Collection<RaftPeer> peers) {

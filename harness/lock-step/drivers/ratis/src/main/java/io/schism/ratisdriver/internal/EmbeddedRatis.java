@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
@@ -34,7 +33,6 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -295,13 +293,16 @@ public final class EmbeddedRatis implements EmbeddedNode {
 
     @Override
     public CompletableFuture<byte[]> write(byte[] command, long callId) {
-        return local.write(ClientId.valueOf(new UUID(0, 1)), callId, command)
+        return local.write(VariedStore.RETRYING_CLIENT, callId, command)
                 .thenApply(reply ->
                         local.response(reply).orElseThrow(() -> new IllegalStateException(reply.getException())));
     }
 
     @Override
     public CompletableFuture<byte[]> read(byte[] query) {
+        if (DivisionState.isUnreadySoleVoter(division)) {
+            context.readAsUnreadySoleVoter();
+        }
         return local.read(query).thenApply(EmbeddedRatis::response);
     }
 

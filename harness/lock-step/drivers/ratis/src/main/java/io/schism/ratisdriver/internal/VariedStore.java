@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -24,13 +25,16 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -45,6 +49,9 @@ final class VariedStore extends ReplicatedStore {
 
     /** The size of an entry's state machine data, with its framing. */
     static final int DATA_BYTES = 12;
+
+    /** The client of all writes that have a call ID. */
+    static final ClientId RETRYING_CLIENT = ClientId.valueOf(new UUID(0, 1));
 
     private static final Duration STALL = Duration.ofSeconds(1);
 
@@ -75,6 +82,25 @@ final class VariedStore extends ReplicatedStore {
     }
 
     @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+        super.initialize(server, group, storage);
+        reportSnapshot();
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        super.reinitialize();
+        reportSnapshot();
+    }
+
+    private void reportSnapshot() {
+        TermIndex last = getLastAppliedTermIndex();
+        if (last != null) {
+            context.loadedSnapshot(last.getIndex());
+        }
+    }
+
+    @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
         ByteString command = request.getMessage().getContent();
         TransactionContext.Builder builder =
@@ -97,6 +123,9 @@ final class VariedStore extends ReplicatedStore {
                     "rejected before the append",
                     oneIn(3, "step down", request.getMessage().getContent().hashCode()));
         }
+        if (request.getClientId().equals(RETRYING_CLIENT)) {
+            context.proposed(request.getCallId(), division().getInfo().getCurrentTerm());
+        }
         return super.preAppendTransaction(transaction);
     }
 
@@ -114,6 +143,10 @@ final class VariedStore extends ReplicatedStore {
         long index = transaction.getLogEntry().getIndex();
         mayStall(index);
         CompletableFuture<Message> result = super.applyTransaction(transaction);
+        var command = transaction.getLogEntry().getStateMachineLogEntry();
+        if (command.getClientId().equals(RETRYING_CLIENT.toByteString())) {
+            context.applied(command.getCallId(), transaction.getLogEntry().getTerm(), index);
+        }
         // Every node must fail the same entries.
         if (rejections && index % 11 == 0) {
             return CompletableFuture.failedFuture(new IOException("applied, but without a result"));

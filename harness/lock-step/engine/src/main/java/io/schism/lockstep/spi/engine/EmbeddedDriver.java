@@ -101,6 +101,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
                 ? new ApplicationMember(node, loader, process)
                 : new Member(node, loader, process);
         members.put(node, member);
+        cluster.log.facts.repeats.started(node);
         processes.add(member.process);
         member.process.spawn("main", member::start);
         return true;
@@ -398,6 +399,26 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
                 cluster.log.trace.add(
                         new RaftEvent.Configured(cluster.log.now(), name(), applied, index, newVoters, oldVoters));
             }
+        }
+
+        @Override
+        public void loadedSnapshot(long index) {
+            cluster.log.facts.repeats.loadedSnapshot(node, index);
+        }
+
+        @Override
+        public void proposed(long callId, long term) {
+            cluster.log.facts.repeats.proposed(node, callId, term);
+        }
+
+        @Override
+        public void applied(long callId, long term, long index) {
+            cluster.log.facts.repeats.applied(node, callId, term, index);
+        }
+
+        @Override
+        public void readAsUnreadySoleVoter() {
+            cluster.log.facts.readEarly(node, cluster.log.time());
         }
 
         @Override

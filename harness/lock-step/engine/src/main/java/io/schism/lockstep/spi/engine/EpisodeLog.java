@@ -43,6 +43,7 @@ final class EpisodeLog {
     final List<Episode.Milestone> milestones = new ArrayList<>();
     final List<NodeActivity> observations = new ArrayList<>();
     final List<FaultPeriod> powerFailures = new ArrayList<>();
+    final ClientFacts facts = new ClientFacts();
 
     /** See {@link EpisodeCounts#tolerated}. */
     final Map<Tolerance, Long> tolerated = new EnumMap<>(Tolerance.class);

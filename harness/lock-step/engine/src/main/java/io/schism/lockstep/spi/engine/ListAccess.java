@@ -19,6 +19,12 @@ final class ListAccess {
         return value instanceof List<?> list ? list : List.of(value);
     }
 
+    /** Returns a successful read with another list. */
+    static Operation withElements(Operation read, List<?> elements) {
+        List<?> access = access(read);
+        return read.withCall(read.f(), List.of(List.of(access.get(0), access.get(1), elements)));
+    }
+
     private static List<?> access(Operation operation) {
         return (List<?>) ((List<?>) Objects.requireNonNull(operation.value())).get(0);
     }

@@ -101,7 +101,7 @@ public final class RetriedWrites {
         } else {
             return false;
         }
-        attempt.callId = step.callId();
+        cluster.clients.identify(attempt, step.callId());
         cluster.send(node, attempt);
         return true;
     }

@@ -18,6 +18,7 @@ import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class SteppedClients {
     private final List<Operation> operations = new ArrayList<>();
     private final List<Invocation> open = new ArrayList<>();
     private final Set<Node> added = new HashSet<>();
+    private final Map<Long, Long> elementsByCall = new HashMap<>();
     private int invocations;
     private long elements;
 
@@ -153,6 +155,14 @@ final class SteppedClients {
         operations.removeIf(
                 operation -> operation.process() == first.process && operation.type() == Operation.Type.INFO);
         return call;
+    }
+
+    /** Gives an attempt the call ID under which servers recognize its write. */
+    void identify(Invocation attempt, long callId) {
+        attempt.callId = callId;
+        if (attempt.request instanceof Request.Append append) {
+            elementsByCall.put(callId, append.element());
+        }
     }
 
     void askedForReadIndex(Node node) {
@@ -303,10 +313,16 @@ final class SteppedClients {
 
     /** Returns the result of checking the history. */
     CheckResult consistency() {
-        if (!isCheckable(history())) {
+        History history = history();
+        CheckResult result =
+                log.facts.withEarlyReads(check(history), history, ListAccess::isRead, SteppedClients::check);
+        return log.facts.withRepeatedElements(result, history, elementsByCall, SteppedClients::check);
+    }
+
+    private static CheckResult check(History history) {
+        if (!isCheckable(history)) {
             return CheckResult.valid(Episode.HISTORY_CHECKER.name(), "there is no read and write to compare");
         }
-        History history = history();
         return new MissedWrites(history)
                 .describe(CombinedChecker.checkSafely(
                         Episode.HISTORY_CHECKER, history, Budget.ofDefaults().withThreads(1)));

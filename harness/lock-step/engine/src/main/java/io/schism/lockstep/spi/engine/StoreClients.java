@@ -355,8 +355,8 @@ public final class StoreClients {
             call.response = Optional.of(response);
             history.succeeded(call.process, attempt.node(), call.request, response);
         } else if (!call.response.get().equals(response)) {
-            history.violated(
-                    Anomaly.WRITE_APPLIED_TWICE,
+            history.appliedTwice(
+                    call.process,
                     attempt.node(),
                     "Write applied twice: " + call.request + " returned "
                             + OperationJson.text(call.response.get().json()) + ", but another attempt on "

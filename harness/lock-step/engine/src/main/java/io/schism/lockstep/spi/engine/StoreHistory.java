@@ -10,6 +10,7 @@ import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.DetailMap;
 import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.spi.check.StoreDetails;
 import io.schism.checkers.store.StoreRequest;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The history of a {@code store} episode, and the violations that only lock-step can see. Not thread-safe. */
 public final class StoreHistory {
@@ -146,7 +148,16 @@ public final class StoreHistory {
     }
 
     void violated(Anomaly anomaly, Node node, String message) {
-        violations.add(new Evidence(anomaly, message, message, List.of(), Map.of(), null)
+        violated(anomaly, node, message, Map.of());
+    }
+
+    /** Reports that two attempts at the request of a process have returned different responses. */
+    void appliedTwice(int process, Node node, String message) {
+        violated(Anomaly.WRITE_APPLIED_TWICE, node, message, DetailMap.of(new ClientFacts.Retried(process)));
+    }
+
+    private void violated(Anomaly anomaly, Node node, String message, Map<String, @Nullable Object> details) {
+        violations.add(new Evidence(anomaly, message, message, List.of(), details, null)
                 .withNodes(List.of(node.name()))
                 .withTime(log.now()));
     }
@@ -165,18 +176,8 @@ public final class StoreHistory {
 
     /** Returns the results of the checker and of the audit. */
     List<CheckResult> results() {
-        CheckResult responses = CombinedChecker.checkSafely(
-                checker(), history(), Budget.ofDefaults().withThreads(1));
-        // An empty store is at revision 0 or 1. A checker that has crashed or run out of memory stays unknown.
-        if (responses.verdict() == Verdict.UNKNOWN
-                && responses.details(StoreDetails.class).isPresent()
-                && responses.details(StoreDetails.Exhausted.class).isEmpty()
-                && exchanges.stream()
-                        .allMatch(each -> each.request() instanceof Changes
-                                || (!each.response().changed()
-                                        && each.response().revision() <= 1))) {
-            responses = CheckResult.valid(responses.checker(), "there is no response and write to compare");
-        }
+        History history = history();
+        CheckResult responses = log.facts.withEarlyReads(check(history), history, StoreHistory::isRead, this::check);
         CheckResult audit = violations.isEmpty()
                 ? CheckResult.valid(
                         AUDIT,
@@ -188,9 +189,32 @@ public final class StoreHistory {
                                         "case"))
                 : Episode.invalid(AUDIT, violations);
         return List.of(
-                responses,
-                audit.withGuarantees(cases.entrySet().stream()
-                        .map(each -> Guarantee.of(each.getKey(), each.getValue()))
-                        .toList()));
+                log.facts.withRepeatedRequests(responses),
+                log.facts
+                        .withRepeatedRequests(audit)
+                        .withGuarantees(cases.entrySet().stream()
+                                .map(each -> Guarantee.of(each.getKey(), each.getValue()))
+                                .toList()));
+    }
+
+    private static boolean isRead(Operation invocation) {
+        StoreRequest request = StoreRequest.of(invocation.f(), invocation.value());
+        return request.readOnly() && !(request instanceof Changes);
+    }
+
+    private CheckResult check(History history) {
+        CheckResult responses = CombinedChecker.checkSafely(
+                checker(), history, Budget.ofDefaults().withThreads(1));
+        // An empty store is at revision 0 or 1. A checker that has crashed or run out of memory stays unknown.
+        if (responses.verdict() == Verdict.UNKNOWN
+                && responses.details(StoreDetails.class).isPresent()
+                && responses.details(StoreDetails.Exhausted.class).isEmpty()
+                && exchanges.stream()
+                        .allMatch(each -> each.request() instanceof Changes
+                                || (!each.response().changed()
+                                        && each.response().revision() <= 1))) {
+            responses = CheckResult.valid(responses.checker(), "there is no response and write to compare");
+        }
+        return responses;
     }
 }

@@ -1,0 +1,162 @@
+package io.schism.lockstep.spi.engine;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.DetailMap;
+import io.schism.nemesis.control.Node;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Adds facts to the violations that clients have seen, so that a known bug can be recognized without shrinking. A fact
+ * changes no verdict. Where it can, this checks the history again without what the fact accounts for, and an anomaly
+ * gets the fact only if it is then gone. One violation with another cause thus keeps it unexplained. Not thread-safe.
+ */
+final class ClientFacts {
+    final RepeatedCalls repeats = new RepeatedCalls();
+
+    private final List<EarlyRead> earlyReads = new ArrayList<>();
+
+    private record EarlyRead(String node, long time) {}
+
+    /** The fact that the only voter took the read before it had committed an entry of its term. */
+    record SoleVoter(boolean soleVoterNotReady) {}
+
+    /** The fact that the leader which accepted a retry knew the earlier attempt only from a snapshot. */
+    record Snapshot(boolean attemptInSnapshot) {}
+
+    /** The call ID of a write whose attempts returned different responses. */
+    record Retried(long call) {}
+
+    /** Notes that a node which is the only voter, but not yet ready to lead, has just taken a read. */
+    void readEarly(Node node, long time) {
+        earlyReads.add(new EarlyRead(node.name(), time));
+    }
+
+    /** Adds {@link SoleVoter} to the anomalies that only early reads show. */
+    CheckResult withEarlyReads(
+            CheckResult result, History history, Predicate<Operation> isRead, Function<History, CheckResult> check) {
+        if (result.evidence().isEmpty() || earlyReads.isEmpty()) {
+            return result;
+        }
+        Set<Long> early = new HashSet<>();
+        for (Operation call : history.operations()) {
+            int end = history.pairOf((int) call.index());
+            if (end > call.index() && isRead.test(call) && wasEarly(call, history.get(end))) {
+                early.addAll(List.of(call.index(), (long) end));
+            }
+        }
+        History others = SteppedClients.numbered(history.operations().stream()
+                .filter(operation -> !early.contains(operation.index()))
+                .toList());
+        return withFact(result, new SoleVoter(true), goneIn(check.apply(others), result));
+    }
+
+    private boolean wasEarly(Operation call, Operation completion) {
+        return earlyReads.stream()
+                .anyMatch(read -> read.node().equals(call.node())
+                        && call.time() <= read.time()
+                        && read.time() < completion.time());
+    }
+
+    /**
+     * Adds {@link Snapshot} to the anomalies of a list that only the explained repeats of its elements show.
+     *
+     * @param elements the element that each call ID appends
+     */
+    CheckResult withRepeatedElements(
+            CheckResult result, History history, Map<Long, Long> elements, Function<History, CheckResult> check) {
+        Map<Object, Integer> copies = new HashMap<>();
+        repeats.explainedBySnapshots()
+                .forEach((call, indexes) ->
+                        Optional.ofNullable(elements.get(call)).ifPresent(each -> copies.put(each, indexes.size())));
+        if (result.evidence().isEmpty() || copies.isEmpty()) {
+            return result;
+        }
+        History once = History.of(history.operations().stream()
+                .map(operation -> withoutRepeats(operation, copies))
+                .toList());
+        return withFact(result, new Snapshot(true), goneIn(check.apply(once), result));
+    }
+
+    /** Keeps the first copy of each element in a read, and those beyond the number of its log entries. */
+    private static Operation withoutRepeats(Operation operation, Map<Object, Integer> copies) {
+        if (operation.type() != Operation.Type.OK || !ListAccess.isRead(operation)) {
+            return operation;
+        }
+        Map<Object, Integer> seen = new HashMap<>();
+        List<Object> kept = new ArrayList<>();
+        for (Object element : ListAccess.elements(operation)) {
+            int copy = seen.merge(element, 1, Integer::sum);
+            if (copy == 1 || copy > copies.getOrDefault(element, 1)) {
+                kept.add(element);
+            }
+        }
+        return ListAccess.withElements(operation, kept);
+    }
+
+    /**
+     * Adds {@link Snapshot} to the violations of a store that concern an explained repeat. There, the call ID of a
+     * request is its process, and a revision is a log index.
+     */
+    CheckResult withRepeatedRequests(CheckResult result) {
+        Map<Long, List<Long>> repeated = repeats.explainedBySnapshots();
+        return withFact(
+                result,
+                new Snapshot(true),
+                violation -> repeated.entrySet().stream()
+                        .anyMatch(call -> concerns(violation, call.getKey(), call.getValue())));
+    }
+
+    private static boolean concerns(Evidence violation, long call, List<Long> indexes) {
+        if (violation.anomaly().equals(Anomaly.UNEXPECTED_WRITE)) {
+            // The evidence names the revision before the change.
+            return violation.subject().revision().stream().anyMatch(before -> indexes.contains(before + 1));
+        }
+        return violation.anomaly().equals(Anomaly.WRITE_APPLIED_TWICE)
+                && (violation.details(Retried.class).equals(Optional.of(new Retried(call)))
+                        || violation.operations().stream().anyMatch(operation -> operation.process() == call));
+    }
+
+    /** Accepts nothing if the second check was incomplete, or shows an anomaly that the first has hidden. */
+    private static Predicate<Evidence> goneIn(CheckResult second, CheckResult first) {
+        Set<Anomaly> remaining = anomaliesOf(second);
+        boolean comparable =
+                second.verdict() != Verdict.UNKNOWN && anomaliesOf(first).containsAll(remaining);
+        return violation -> comparable && !remaining.contains(violation.anomaly());
+    }
+
+    private static Set<Anomaly> anomaliesOf(CheckResult result) {
+        return result.allEvidence().map(Evidence::anomaly).collect(Collectors.toSet());
+    }
+
+    private static CheckResult withFact(CheckResult result, Record fact, Predicate<Evidence> holds) {
+        return result.withEvidence(result.evidence().stream()
+                .map(violation -> holds.test(violation) ? withFact(violation, fact) : violation)
+                .toList());
+    }
+
+    private static Evidence withFact(Evidence violation, Record fact) {
+        return new Evidence(
+                violation.anomaly(),
+                violation.message(),
+                violation.explanation(),
+                violation.operations(),
+                DetailMap.from(violation.details()).with(fact),
+                violation.drawing(),
+                violation.nodes(),
+                violation.timeNanos());
+    }
+}

@@ -1,0 +1,150 @@
+package io.schism.lockstep.spi.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.lockstep.LockStep.Request;
+import io.schism.lockstep.LockStep.Response;
+import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
+import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.nemesis.control.Node;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ClientFactsTest {
+    private static final Node N1 = ClusterShape.node(1);
+    private static final Node N2 = ClusterShape.node(2);
+    private static final String IN_SNAPSHOT = "attemptInSnapshot";
+    private static final String NOT_READY = "soleVoterNotReady";
+
+    private final EpisodeLog log = new EpisodeLog();
+    private final SteppedClients clients = new SteppedClients(log);
+    private final RepeatedCalls repeats = log.facts.repeats;
+
+    @Test
+    void snapshotExplainsARetryThatItCovers() {
+        write(1, 5);
+        repeats.loadedSnapshot(N2, 5);
+        commit(N2, 1, 2, 7);
+        read(1L, 1L);
+
+        assertThat(have(IN_SNAPSHOT)).containsOnly(true);
+    }
+
+    @Test
+    void snapshotBeforeTheFirstAttemptExplainsNothing() {
+        write(1, 5);
+        repeats.loadedSnapshot(N2, 4);
+        commit(N2, 1, 2, 7);
+        read(1L, 1L);
+
+        assertThat(have(IN_SNAPSHOT)).containsOnly(false);
+    }
+
+    @Test
+    void snapshotOfAnotherNodeOrOfAnEarlierRunExplainsNothing() {
+        write(1, 5);
+        repeats.loadedSnapshot(N1, 5);
+        repeats.loadedSnapshot(N2, 5);
+        repeats.started(N2);
+        commit(N2, 1, 2, 7);
+        read(1L, 1L);
+
+        assertThat(have(IN_SNAPSHOT)).containsOnly(false);
+    }
+
+    @Test
+    void leaderThatHasAppliedTheAttemptMustRememberIt() {
+        write(1, 5);
+        repeats.loadedSnapshot(N1, 6);
+        commit(N1, 1, 2, 7);
+        read(1L, 1L);
+
+        assertThat(have(IN_SNAPSHOT)).containsOnly(false);
+    }
+
+    @Test
+    void snapshotExplainsOnlyOneRepeatInATerm() {
+        write(1, 5);
+        repeats.loadedSnapshot(N2, 5);
+        commit(N2, 1, 2, 7);
+        commit(N2, 1, 2, 8);
+        read(1L, 1L, 1L);
+
+        assertThat(have(IN_SNAPSHOT)).containsOnly(false);
+    }
+
+    @Test
+    void explainedRepeatDoesNotHideAnEntryThatIsAppliedTwice() {
+        write(1, 5);
+        write(2, 6);
+        repeats.loadedSnapshot(N2, 6);
+        commit(N2, 1, 2, 7);
+        read(1L, 2L, 1L, 2L);
+
+        assertThat(have(IN_SNAPSHOT)).containsOnly(false);
+    }
+
+    @Test
+    void earlyReadExplainsTheWriteThatItMisses() {
+        write(1, 5);
+        readEarly(N1);
+        read(1L);
+
+        assertThat(have(NOT_READY)).containsOnly(true);
+    }
+
+    @Test
+    void earlyReadDoesNotHideALostWrite() {
+        write(1, 5);
+        readEarly(N1);
+        write(2, 6);
+        read(2L);
+
+        assertThat(have(NOT_READY)).containsOnly(false);
+    }
+
+    @Test
+    void earlyReadAtAnotherNodeExplainsNothing() {
+        write(1, 5);
+        readEarly(N2);
+        read(1L);
+
+        assertThat(have(NOT_READY)).containsOnly(false);
+    }
+
+    /** Appends the next element at n1 in term 1. */
+    private void write(long callId, long index) {
+        Invocation call = clients.invoke(N1, clients.nextAppend(false), Optional.empty());
+        clients.identify(call, callId);
+        commit(N1, callId, 1, index);
+        succeed(call);
+    }
+
+    private void commit(Node leader, long callId, long term, long index) {
+        repeats.proposed(leader, callId, term);
+        repeats.applied(leader, callId, term, index);
+    }
+
+    private void read(Long... elements) {
+        succeed(clients.invoke(N1, new Request.Read(false), Optional.empty()), elements);
+    }
+
+    /** Reads an empty list at n1, while a node reports an early read. */
+    private void readEarly(Node reporting) {
+        Invocation call = clients.invoke(N1, new Request.Read(false), Optional.empty());
+        log.facts.readEarly(reporting, log.time());
+        succeed(call);
+    }
+
+    private void succeed(Invocation call, Long... elements) {
+        clients.complete(call, new Response(Optional.empty(), List.of(elements)));
+    }
+
+    /** Returns for each violation whether it has a fact. */
+    private List<Boolean> have(String fact) {
+        return clients.consistency().evidence().stream()
+                .map(violation -> violation.details().containsKey(fact))
+                .toList();
+    }
+}
