@@ -1,6 +1,7 @@
 package io.schism.explore;
 
 import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.Revoke;
 import io.schism.checkers.store.StoreResponse;
@@ -48,6 +49,11 @@ abstract class SeededEtcd implements SteppedStore {
     /** Returns an etcd that does not cancel a watch whose next events are missing from an installed snapshot. */
     static LockStep keepingOvertakenWatches() {
         return etcdWith((release, host) -> new OvertakenWatches(release));
+    }
+
+    /** Returns an etcd that serves every read from the state of the member that gets it. */
+    static LockStep readingLocally() {
+        return etcdWith((release, host) -> new LocalReads(release));
     }
 
     /** Returns an etcd whose members send a malformed response to a snapshot. */
@@ -112,6 +118,23 @@ abstract class SeededEtcd implements SteppedStore {
             return Files.readString(host.directory().resolve(node + ".log"), StandardCharsets.ISO_8859_1)
                     .contains("Failed to check current member's leadership");
         }
+    }
+
+    private static final class LocalReads extends SeededEtcd {
+        LocalReads(SteppedStore release) {
+            super(release);
+        }
+
+        @Override
+        public void execute(Node node, long id, StoreRequest request, Listener listener) throws IOException {
+            StoreRequest sent = request instanceof Get get
+                    ? new Get(get.keys(), get.at(), get.limit(), get.order(), get.part(), true)
+                    : request;
+            super.execute(node, id, sent, listener);
+        }
+
+        @Override
+        void delivered(Message message) {}
     }
 
     private static final class OvertakenWatches extends SeededEtcd {

@@ -4,17 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.spi.json.Json;
-import io.schism.checkers.spi.check.Harm;
 import io.schism.cli.CommandRun;
-import io.schism.explore.internal.compare.Catalog;
-import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.LockStep;
-import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.Stepper;
-import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.ratis.internal.RatisProvider;
-import io.schism.results.spi.spec.KnownBug;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -22,7 +15,6 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -173,18 +165,9 @@ class SeededRatisIT {
         assertThat(bugsBehind(Optional.of(hasty), schedule)).containsOnly("");
     }
 
-    /** Returns the known bug behind each violation that a client has seen, or an empty string. */
     private static List<String> bugsBehind(Optional<Path> build, String... lines) throws IOException {
-        ScheduleFile schedule = ScheduleFile.parse(String.join("\n", lines));
         try (EpisodePool pool = new EpisodePool(RATIS, build.map(Path::toString), 1)) {
-            pool.open(Optional.empty());
-            Episode episode = pool.runFresh(schedule.shape(), Stepper.Script.of(schedule.steps()));
-            Map<String, String> description = pool.describe(schedule.shape().settings());
-            return episode.violations().stream()
-                    .filter(violation -> Harm.of(violation.anomaly()).compareTo(Harm.OUTAGE) < 0)
-                    .map(violation -> Catalog.bugBehind(new RatisProvider(), Hit.of(episode, violation), description))
-                    .map(bug -> bug.map(KnownBug::id).orElse(""))
-                    .toList();
+            return HarmAttribution.of(new RatisProvider(), pool, String.join("\n", lines));
         }
     }
 

@@ -2,6 +2,7 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.lockstep.LockStep;
@@ -9,6 +10,7 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Tolerance;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plays single scenarios on etcd 3.7. The seeded bugs are its unsafe settings, and those of {@link SeededEtcd}. */
 @Timeout(600)
@@ -93,6 +96,40 @@ class StoreScenariosIT {
         assertThat(episode.failures())
                 .extracting(failure -> failure.anomaly().id())
                 .containsExactly("impossible-response (malformed message)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"store", "append"})
+    void theStaleReadOfARemovedLeaderIsKnown(String workload) throws IOException {
+        assertThat(bugsBehind(LockStep.require(new EtcdProvider()), removedLeader(workload)))
+                .containsOnly("etcd-removed-leader-stale-read");
+    }
+
+    @Test
+    void theStaleReadOfARemovedLeaderHidesNoOther() throws IOException {
+        String staleFollower = """
+                write n1
+                deliver append n1>n2
+                deliver append-response n2>n1
+                read n2
+                settle
+                remove n1 n1""";
+
+        assertThat(bugsBehind(
+                        SeededEtcd.readingLocally(), removedLeader("store").replace("remove n1 n1", staleFollower)))
+                .containsOnly("");
+    }
+
+    private static String removedLeader(String workload) {
+        return KnownBugs.resource(new EtcdProvider(), "etcd-removed-leader-stale-read.schedule")
+                .orElseThrow()
+                .replace("disks=off", "workload=" + workload);
+    }
+
+    private static List<String> bugsBehind(LockStep etcd, String schedule) throws IOException {
+        try (EpisodePool pool = new EpisodePool(etcd, Optional.of("3.7"), 1)) {
+            return HarmAttribution.of(new EtcdProvider(), pool, schedule);
+        }
     }
 
     private static Episode play(String scenario, Map<String, String> settings) throws IOException {

@@ -177,10 +177,11 @@
 - id: etcd-removed-leader-stale-read
   reason: A leader that was removed from a cluster of two serves stale linearizable reads
   versions: [3.4, 3.7.5]
-  symptoms:
+  leads-to: stale-read
+  match:
     - anomaly: [stale-read, G-single-item-realtime]
-      needs: membership-change
-      settings: {nodes: 2}
+      evidence: {removedLeaderOfTwo: true}
+      settings: {nodes: "*"} # the size matters, but a larger cluster can shrink to two
   workaround: transfer leadership before you remove the leader
   standalone: findings/etcd-removed-leader-stale-read.sh
   reproducer: etcd-removed-leader-stale-read.schedule

@@ -149,6 +149,7 @@
   match:
     - anomaly: [stale-read, G-single-item-realtime]
       evidence: {soleVoterNotReady: true}
+      settings: {nodes: "*"} # the size matters, but a larger cluster can shrink to one
   workaround: run at least three voters
   standalone: findings/ratis-single-voter-stale-read.sh
   reproducer: ratis-single-voter-stale-read.schedule

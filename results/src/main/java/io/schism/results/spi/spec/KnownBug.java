@@ -345,9 +345,12 @@ public final class KnownBug {
         return settings.matches(actual);
     }
 
-    /** Returns the names of the settings that the bug or its {@link #symptoms} depend on. */
+    /** Returns the names of the settings that the bug, its {@link #matches} or its {@link #symptoms} depend on. */
     public Set<String> settingNames() {
-        return Stream.concat(Stream.of(input), input.find("symptoms").stream().flatMap(list -> list.items().stream()))
+        Stream<InputValue> ways = Stream.of("match", "symptoms")
+                .flatMap(key -> input.find(key).stream())
+                .flatMap(list -> list.items().stream());
+        return Stream.concat(Stream.of(input), ways)
                 .flatMap(entry -> entry.find("settings").stream())
                 .flatMap(names -> names.members().keySet().stream())
                 .collect(Collectors.toSet());

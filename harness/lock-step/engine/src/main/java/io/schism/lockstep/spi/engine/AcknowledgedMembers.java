@@ -65,6 +65,13 @@ public final class AcknowledgedMembers {
         return cluster.application.isEmpty() && cluster.guarantees.contains(Guarantee.COMPLETES_ADMINISTRATION);
     }
 
+    /** Notes the fact about a read that has just been invoked at a node, if it is a removed leader of two voters. */
+    void noteRead(SteppedNode node) {
+        if (node.removalRequested && node.leads() && stayingVoters().size() == 1) {
+            cluster.log.facts.noteRead(new ClientFacts.RemovedLeader(true), node.name(), cluster.log.time());
+        }
+    }
+
     /** Returns whether all other nodes have been removed, so that no message shows the role of this one. */
     public boolean isAlone(SteppedNode node) {
         return cluster.nodes().stream()

@@ -11,6 +11,7 @@ import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,9 +28,17 @@ import java.util.stream.Collectors;
 final class ClientFacts {
     final RepeatedCalls repeats = new RepeatedCalls();
 
-    private final List<EarlyRead> earlyReads = new ArrayList<>();
+    /** For each fact about reads, when and where it held. */
+    private final Map<Record, List<Moment>> readFacts = new LinkedHashMap<>();
 
-    private record EarlyRead(String node, long time) {}
+    private record Moment(String node, long time) {
+        boolean isDuring(Operation call, Operation completion) {
+            return node.equals(call.node()) && call.time() <= time && time < completion.time();
+        }
+    }
+
+    /** The fact that a leader took the read after the request for its removal, which leaves one voter. */
+    record RemovedLeader(boolean removedLeaderOfTwo) {}
 
     /** The fact that the only voter took the read before it had committed an entry of its term. */
     record SoleVoter(boolean soleVoterNotReady) {}
@@ -40,35 +49,38 @@ final class ClientFacts {
     /** The call ID of a write whose attempts returned different responses. */
     record Retried(long call) {}
 
-    /** Notes that a node which is the only voter, but not yet ready to lead, has just taken a read. */
-    void readEarly(Node node, long time) {
-        earlyReads.add(new EarlyRead(node.name(), time));
+    /** Notes a fact about the reads that are open at a node. */
+    void noteRead(Record fact, Node node, long time) {
+        readFacts.computeIfAbsent(fact, _ -> new ArrayList<>()).add(new Moment(node.name(), time));
     }
 
-    /** Adds {@link SoleVoter} to the anomalies that only early reads show. */
-    CheckResult withEarlyReads(
+    /** Adds each fact about reads to the anomalies that only those reads show. */
+    CheckResult withReadFacts(
             CheckResult result, History history, Predicate<Operation> isRead, Function<History, CheckResult> check) {
-        if (result.evidence().isEmpty() || earlyReads.isEmpty()) {
+        if (result.evidence().isEmpty()) {
             return result;
         }
-        Set<Long> early = new HashSet<>();
-        for (Operation call : history.operations()) {
-            int end = history.pairOf((int) call.index());
-            if (end > call.index() && isRead.test(call) && wasEarly(call, history.get(end))) {
-                early.addAll(List.of(call.index(), (long) end));
-            }
+        CheckResult all = result;
+        for (var fact : readFacts.entrySet()) {
+            History others = withoutReadsAt(fact.getValue(), history, isRead);
+            all = withFact(all, fact.getKey(), goneIn(check.apply(others), result));
         }
-        History others = SteppedClients.numbered(history.operations().stream()
-                .filter(operation -> !early.contains(operation.index()))
-                .toList());
-        return withFact(result, new SoleVoter(true), goneIn(check.apply(others), result));
+        return all;
     }
 
-    private boolean wasEarly(Operation call, Operation completion) {
-        return earlyReads.stream()
-                .anyMatch(read -> read.node().equals(call.node())
-                        && call.time() <= read.time()
-                        && read.time() < completion.time());
+    private static History withoutReadsAt(List<Moment> moments, History history, Predicate<Operation> isRead) {
+        Set<Long> omitted = new HashSet<>();
+        for (Operation call : history.operations()) {
+            int end = history.pairOf((int) call.index());
+            if (end > call.index()
+                    && moments.stream().anyMatch(moment -> moment.isDuring(call, history.get(end)))
+                    && isRead.test(call)) {
+                omitted.addAll(List.of(call.index(), (long) end));
+            }
+        }
+        return SteppedClients.numbered(history.operations().stream()
+                .filter(operation -> !omitted.contains(operation.index()))
+                .toList());
     }
 
     /**

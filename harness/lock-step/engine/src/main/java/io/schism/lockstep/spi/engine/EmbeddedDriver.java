@@ -418,7 +418,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
 
         @Override
         public void readAsUnreadySoleVoter() {
-            cluster.log.facts.readEarly(node, cluster.log.time());
+            cluster.log.facts.noteRead(new ClientFacts.SoleVoter(true), node, cluster.log.time());
         }
 
         @Override

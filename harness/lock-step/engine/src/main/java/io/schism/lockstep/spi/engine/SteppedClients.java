@@ -315,7 +315,7 @@ final class SteppedClients {
     CheckResult consistency() {
         History history = history();
         CheckResult result =
-                log.facts.withEarlyReads(check(history), history, ListAccess::isRead, SteppedClients::check);
+                log.facts.withReadFacts(check(history), history, ListAccess::isRead, SteppedClients::check);
         return log.facts.withRepeatedElements(result, history, elementsByCall, SteppedClients::check);
     }
 

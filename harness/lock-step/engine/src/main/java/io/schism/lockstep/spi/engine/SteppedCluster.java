@@ -339,6 +339,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         Request request = call.request;
         call.ledTerm = node.leads() ? node.state().term() : -1;
         invocations.add(call);
+        if (store.isEmpty() && request instanceof Request.Read) {
+            membership.noteRead(node);
+        }
         Consumer<LockStep.Response> client = response -> responses.put(call, response);
         if (call.applicationCall.isPresent()) {
             prompt(node, () -> application.orElseThrow().send((EmbeddedDriver) driver, call, client));

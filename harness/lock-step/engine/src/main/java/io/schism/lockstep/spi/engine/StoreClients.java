@@ -313,6 +313,9 @@ public final class StoreClients {
         } else if (call.response.isEmpty()) {
             history.reopen(call.process);
         }
+        if (call.request.readOnly()) {
+            cluster.find(node).ifPresent(cluster.membership::noteRead);
+        }
         Attempt attempt = new Attempt(call, call.attempts, node, cluster.log.time());
         open.add(attempt);
         store.execute(

@@ -177,7 +177,7 @@ public final class StoreHistory {
     /** Returns the results of the checker and of the audit. */
     List<CheckResult> results() {
         History history = history();
-        CheckResult responses = log.facts.withEarlyReads(check(history), history, StoreHistory::isRead, this::check);
+        CheckResult responses = log.facts.withReadFacts(check(history), history, StoreHistory::isRead, this::check);
         CheckResult audit = violations.isEmpty()
                 ? CheckResult.valid(
                         AUDIT,

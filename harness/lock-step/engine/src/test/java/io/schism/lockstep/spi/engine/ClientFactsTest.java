@@ -133,7 +133,7 @@ class ClientFactsTest {
     /** Reads an empty list at n1, while a node reports an early read. */
     private void readEarly(Node reporting) {
         Invocation call = clients.invoke(N1, new Request.Read(false), Optional.empty());
-        log.facts.readEarly(reporting, log.time());
+        log.facts.noteRead(new ClientFacts.SoleVoter(true), reporting, log.time());
         succeed(call);
     }
 

@@ -188,6 +188,7 @@ public final class Catalog {
             DatabaseProvider system, Episode episode, Map<String, String> description, String version) {
         Map<String, String> versions = new HashMap<>(description);
         versions.put(VERSION, version);
+        versions.put(Needs.NODES, Integer.toString(episode.shape().voters()));
         RunInfo info = new RunInfo(
                 episode.shape().kind().workload().id(),
                 system.name(),
