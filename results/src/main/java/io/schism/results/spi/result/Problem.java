@@ -42,7 +42,7 @@ public record Problem(Kind kind, String reason, Optional<String> after) {
         STARVED,
         /** A run of a campaign may have found something that it could not report. */
         LOST_RESULT,
-        /** A campaign has not shown that it can detect a seeded bug. */
+        /** The checkers of a campaign have accepted a planted violation. */
         NO_CANARY,
         /** A campaign has more inconclusive runs than it tolerates, or a target without any other. */
         INCONCLUSIVE_RUNS,

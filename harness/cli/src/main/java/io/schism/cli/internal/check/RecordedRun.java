@@ -1,5 +1,6 @@
 package io.schism.cli.internal.check;
 
+import io.schism.core.spi.verdict.RecordedWorkload;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.SystemWorkloads;
@@ -156,7 +157,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
                     + ") is not installed; load it with --plugin PATH, or specify --model");
         } else {
             checkers = workload(info)
-                    .map(workload -> checkers(workload, info, checkerOptions))
+                    .map(workload -> checkers(workload, checkerOptions))
                     .orElseGet(() ->
                             CheckerChoice.parts(CheckerChoice.workload(plugins, info.workload(), checkerOptions)));
         }
@@ -178,7 +179,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     /** Selects the results of the run's workload or, if that is not installed, those that cite operations. */
     private Predicate<CheckResult> ofWorkload(RunInfo info) {
         Optional<List<String>> names = workload(info)
-                .map(workload -> checkers(workload, info, CheckerOptions.ofDefaults()).stream()
+                .map(workload -> checkers(workload, CheckerOptions.ofDefaults()).stream()
                         .map(Checker::name)
                         .toList());
         return part -> names.map(own -> own.contains(part.checker()))
@@ -270,43 +271,13 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         return checked.with(result, notes);
     }
 
-    /**
-     * Returns the run's workload, preferring a system-specific one of the same name. An unregistered system must have
-     * come from {@code --plugin} or a JUnit test, so the workloads for user-defined systems are searched instead.
-     */
-    private Optional<SessionWorkload> workload(RunInfo info) {
-        List<SessionWorkload> systemWorkloads = plugins.findSystem(info.system())
-                .map(system -> SystemWorkloads.of(system).workloads())
-                .orElseGet(() -> ClientWorkloads.operations(""));
-        return Stream.of(systemWorkloads, plugins.userWorkloads(), Workloads.all())
-                .flatMap(List::stream)
-                .filter(workload -> workload.name().equals(info.workload()))
-                .findFirst();
+    private Optional<RecordedWorkload> workload(RunInfo info) {
+        return RecordedWorkload.of(plugins, info);
     }
 
-    private List<Checker> checkers(Workload workload, RunInfo info, CheckerOptions checkerOptions) {
-        CheckerChoice.rejectUnsupportedOptions(workload, checkerOptions);
-        return workload.runCheckers(settings(info), withRecordedGuarantee(checkerOptions, info));
-    }
-
-    /** Adds the guarantee that the original run was checked against, unless the options name another. */
-    private static CheckerOptions withRecordedGuarantee(CheckerOptions options, RunInfo info) {
-        return info.configuration().get(RunInfo.CONSISTENCY) instanceof List<?> models
-                        && !options.overrides().contains(CheckerOptions.Name.CONSISTENCY)
-                ? options.withConsistency(models.stream().map(String::valueOf).toList())
-                : options;
-    }
-
-    /** Returns the run's settings that its checkers need. */
-    private static WorkloadOptions settings(RunInfo info) {
-        WorkloadOptions.Builder builder = WorkloadOptions.builder().seed(info.seed());
-        if (info.concurrency() > 0) {
-            builder.concurrency(info.concurrency());
-        }
-        if (!info.nodes().isEmpty()) {
-            builder.nodes(info.nodes());
-        }
-        return builder.build();
+    private static List<Checker> checkers(RecordedWorkload recorded, CheckerOptions checkerOptions) {
+        CheckerChoice.rejectUnsupportedOptions(recorded.workload(), checkerOptions);
+        return recorded.runCheckers(checkerOptions);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.assess;
 
+import io.schism.nightly.internal.store.CanaryResult;
 import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -25,7 +26,7 @@ public final class Completeness {
 
     private final Path directory;
     private final List<CampaignRun> runs;
-    private final boolean missedCanary;
+    private final boolean missedEarlyCanary;
     /** The last attempt of each planned run. */
     private final List<CampaignRun> lastAttempts;
 
@@ -36,12 +37,13 @@ public final class Completeness {
      * Assesses the runs of a campaign.
      *
      * @param runs oldest first; a retry has the purpose of the run that it repeats
+     * @param missedEarlyCanary whether an early build has recorded a canary run that detected nothing
      */
     Completeness(
-            Path directory, List<CampaignRun> runs, boolean missedCanary, Optional<String> missing, double maxUnknown) {
+            Path directory, List<CampaignRun> runs, boolean missedEarlyCanary, Optional<String> missing, double maxUnknown) {
         this.directory = directory;
         this.runs = runs;
-        this.missedCanary = missedCanary;
+        this.missedEarlyCanary = missedEarlyCanary;
         Map<Purpose, CampaignRun> last = new LinkedHashMap<>();
         runs.forEach(run -> last.put(run.purpose(), run));
         this.lastAttempts = List.copyOf(last.values());
@@ -80,10 +82,30 @@ public final class Completeness {
         return missing.or(() -> runs.isEmpty() ? Optional.of("nothing was tested") : Optional.empty());
     }
 
+    /** Describes the planted violation that the checkers of a target have accepted. */
     public Optional<String> canaryProblem() {
-        return missedCanary
-                ? Optional.of("the canary's stale reads were not detected, so this campaign may miss bugs")
-                : Optional.empty();
+        return runs.stream()
+                .filter(run -> CanaryResult.of(run).equals(Optional.of(CanaryResult.MISSED)))
+                .findFirst()
+                .map(CanaryResult.MISSED::describe)
+                .or(() -> Optional.of("the canary's stale reads were not detected")
+                        .filter(_ -> missedEarlyCanary && !CanaryResult.anyDetected(runs)))
+                .map(what -> what + ", so this campaign may miss bugs");
+    }
+
+    /** Returns whether the checkers have detected a planted violation, and have missed none. */
+    public boolean canaryDetected() {
+        return CanaryResult.anyDetected(runs) && canaryProblem().isEmpty();
+    }
+
+    /** Says for each target what came of its canary, as a clause. */
+    public List<String> canaries() {
+        return runs.stream()
+                .map(CampaignRun::target)
+                .distinct()
+                .flatMap(target -> CanaryResult.decisiveRun(target, runs).stream())
+                .map(run -> CanaryResult.of(run).orElseThrow().describe(run))
+                .toList();
     }
 
     /** Returns the planned runs whose last attempt was inconclusive. */

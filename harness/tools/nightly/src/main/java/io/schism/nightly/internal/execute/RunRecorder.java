@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.execute;
 
+import io.schism.nightly.internal.store.CanaryResult;
+import io.schism.nightly.internal.canary.Canary;
 import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.assess.Gate;
@@ -125,7 +127,7 @@ final class RunRecorder {
         Path directory = attempt.outcome().directory();
         CampaignRun counted =
                 directory == null ? run : run.withStarved(failure -> overloads.mayExplain(failure, directory));
-        return Optional.of(store(job, triage.decide(counted, gate), gate));
+        return Optional.of(store(job, triage.decide(new Canary(plugins, campaignDirectory).tryOn(counted), gate), gate));
     }
 
     /** Returns the record of a run, with what is known about its failures without trials. */
@@ -223,6 +225,9 @@ final class RunRecorder {
                 run.workload(),
                 String.join(" ", run.request().faults()),
                 "  (" + (left >= 60 ? left / 60 + " h " : "") + left % 60 + " min left)"));
+        CanaryResult.of(run)
+                .filter(CanaryResult.MISSED::equals)
+                .ifPresent(missed -> progress.accept("        canary: " + missed.describe(run)));
         for (Finding decision : gate.decide(run)) {
             progress.accept("        " + decision.status().id() + " " + gate.label(decision, run) + ": "
                     + decision.failure().message()

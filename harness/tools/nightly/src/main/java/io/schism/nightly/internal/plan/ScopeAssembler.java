@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.plan;
 
+import io.schism.nightly.internal.store.CanaryResult;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.assess.UpgradeAnswer;
@@ -53,6 +54,9 @@ public final class ScopeAssembler {
         List<CampaignTarget> usable =
                 targets.stream().filter(CampaignTarget::usable).toList();
         Scope scope = TargetScope.sum(matrix.plugins().faults(), targets, runs, matrix.faults());
+        for (CampaignTarget target : usable) {
+            scope = scope.plus(CanaryResult.scope(target.name(), target.exploredAs(), runs));
+        }
         List<ScopeItem> unmet = usable.stream()
                 .flatMap(target -> matrix.requirements().unmet(matrix.plugins(), target, runs).stream())
                 .toList();

@@ -267,6 +267,10 @@ final class CampaignExports {
                 .groups()
                 .forEach(group -> text.append("schism_campaign_inconclusive_attempts{reason=\"%s\"} %d\n"
                         .formatted(label(group.reason()), group.count())));
+        metric(text, "canary_detected", "1 if the checkers detected a planted violation and missed none, otherwise 0.");
+        text.append("schism_campaign_canary_detected ")
+                .append(assessed.completeness().canaryDetected() ? 1 : 0)
+                .append('\n');
         return text.toString();
     }
 

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.store;
 
+import java.util.HashMap;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,12 @@ public record RunExecution(
         Objects.requireNonNull(started, "started");
         metrics = Map.copyOf(metrics);
         verifiedFaults = List.copyOf(verifiedFaults);
+    }
+
+    RunExecution withMetric(String name, double value) {
+        Map<String, Double> more = new HashMap<>(metrics);
+        more.put(name, value);
+        return new RunExecution(started, milliseconds, failedFast, directory, more, verifiedFaults);
     }
 
     RunExecution withDirectory(String other) {

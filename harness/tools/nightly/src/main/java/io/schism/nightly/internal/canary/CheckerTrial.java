@@ -1,0 +1,71 @@
+package io.schism.nightly.internal.canary;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.Checker;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.spi.check.CombinedChecker;
+import io.schism.nightly.internal.store.CanaryResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Tries the {@link Plant}s on the checkers of one history, until one is rejected. Not every plant violates every
+ * guarantee: a bank that loses whole transfers keeps its total. So the checkers have missed the canary only if the
+ * history can take a lost write, and they call it valid with every plant. Stateless.
+ */
+final class CheckerTrial {
+    private static final Budget BUDGET = Budget.ofDefaults()
+            .withTime(Duration.ofSeconds(3))
+            .withBytes(128L << 20)
+            .withThreads(1)
+            .withEvidence(1);
+
+    private CheckerTrial() {}
+
+    /**
+     * Returns what the checkers make of the plants.
+     *
+     * @param clean whether the run has found no violation. Only then does it count if a checker that cannot decide the
+     *     original, such as a prefix without the final reads, rejects a plant.
+     */
+    static CanaryResult of(List<Checker> checkers, History original, boolean clean) {
+        List<Verdict> before = verdicts(checkers, original);
+        boolean accepted = allValid(before);
+        for (Plant plant : Plant.values()) {
+            Optional<History> planted = plant.in(original);
+            if (planted.isEmpty()) {
+                accepted &= plant != Plant.LOST_WRITE;
+                continue;
+            }
+            List<Verdict> after = verdicts(checkers, planted.get());
+            if (IntStream.range(0, checkers.size())
+                    .filter(i -> before.get(i) == Verdict.VALID || (clean && before.get(i) == Verdict.UNKNOWN))
+                    .anyMatch(i -> after.get(i) == Verdict.INVALID)) {
+                return plant.detected;
+            }
+            accepted &= allValid(after);
+        }
+        return accepted ? CanaryResult.MISSED : CanaryResult.UNDECIDED;
+    }
+
+    private static boolean allValid(List<Verdict> verdicts) {
+        return verdicts.stream().allMatch(Verdict.VALID::equals);
+    }
+
+    /** Feeds each checker as a run does, so that an incremental one takes the same path, and a crash is unknown. */
+    private static List<Verdict> verdicts(List<Checker> checkers, History history) {
+        return checkers.stream()
+                .map(checker -> {
+                    IncrementalCheck check = new CombinedChecker("canary", List.of(checker), List.of())
+                            .start(BUDGET, HistoryArchive.of(history));
+                    history.operations().forEach(check::accept);
+                    return check.finish().verdict();
+                })
+                .toList();
+    }
+}
