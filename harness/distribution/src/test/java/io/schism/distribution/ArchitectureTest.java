@@ -48,6 +48,7 @@ class ArchitectureTest {
     private static final List<String> NIGHTLY_LAYERS = List.of(
             "format",
             "store",
+            "canary",
             "assess",
             "report",
             "process",

@@ -1,9 +1,6 @@
 package io.schism.cli.internal.check;
 
-import io.schism.core.spi.verdict.RecordedWorkload;
 import io.schism.api.spi.application.ApplicationProvider;
-import io.schism.api.spi.client.ClientWorkloads;
-import io.schism.api.system.SystemWorkloads;
 import io.schism.base.spi.input.Durations;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -19,6 +16,7 @@ import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.RecordedWorkload;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.report.Report;
@@ -32,10 +30,6 @@ import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.BugLabel;
-import io.schism.workloads.SessionWorkload;
-import io.schism.workloads.Workload;
-import io.schism.workloads.WorkloadOptions;
-import io.schism.workloads.spi.catalog.Workloads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -45,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * A Schism run directory. The recorded workload selects the checkers. The last line of the history may be truncated

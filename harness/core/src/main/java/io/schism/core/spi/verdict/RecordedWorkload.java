@@ -38,7 +38,8 @@ public record RecordedWorkload(Workload workload, RunInfo info) {
 
     /** Returns the checkers of the run's guarantee, without those of statistics, availability and liveness. */
     public List<Checker> guaranteeCheckers() {
-        return workload.checkers(withRecordedGuarantee(CheckerOptions.ofDefaults()).withOwnRun(true));
+        return workload.checkers(
+                withRecordedGuarantee(CheckerOptions.ofDefaults()).withOwnRun(true));
     }
 
     private CheckerOptions withRecordedGuarantee(CheckerOptions options) {

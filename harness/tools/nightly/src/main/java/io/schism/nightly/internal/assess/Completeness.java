@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.assess;
 
-import io.schism.nightly.internal.store.CanaryResult;
 import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.CanaryResult;
 import io.schism.nightly.internal.store.Purpose;
 import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.result.Problem.Kind;
@@ -40,7 +40,11 @@ public final class Completeness {
      * @param missedEarlyCanary whether an early build has recorded a canary run that detected nothing
      */
     Completeness(
-            Path directory, List<CampaignRun> runs, boolean missedEarlyCanary, Optional<String> missing, double maxUnknown) {
+            Path directory,
+            List<CampaignRun> runs,
+            boolean missedEarlyCanary,
+            Optional<String> missing,
+            double maxUnknown) {
         this.directory = directory;
         this.runs = runs;
         this.missedEarlyCanary = missedEarlyCanary;

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * Verifies that the checkers of each target can fail, with a violation that it plants in a copy of a real history. The
@@ -39,8 +40,14 @@ public final class Canary {
 
     private final Plugins plugins;
     private final CampaignDirectory campaign;
+    private final Function<RecordedWorkload, List<Checker>> checkersOf;
 
     public Canary(Plugins plugins, CampaignDirectory campaign) {
+        this(plugins, campaign, RecordedWorkload::guaranteeCheckers);
+    }
+
+    Canary(Plugins plugins, CampaignDirectory campaign, Function<RecordedWorkload, List<Checker>> checkersOf) {
+        this.checkersOf = checkersOf;
         this.plugins = plugins;
         this.campaign = campaign;
     }
@@ -59,10 +66,14 @@ public final class Canary {
 
     private boolean isDue(CampaignRun next) {
         List<CampaignRun> tried = campaign.runs().stream()
-                .filter(run -> run.target().equals(next.target()) && CanaryResult.of(run).isPresent())
+                .filter(run -> run.target().equals(next.target())
+                        && CanaryResult.of(run).isPresent())
                 .toList();
         return tried.stream().allMatch(run -> CanaryResult.of(run).orElseThrow() == CanaryResult.UNDECIDED)
-                && tried.stream().filter(run -> run.workload().equals(next.workload())).count() < MAX_ATTEMPTS;
+                && tried.stream()
+                                .filter(run -> run.workload().equals(next.workload()))
+                                .count()
+                        < MAX_ATTEMPTS;
     }
 
     /** Neither a damaged history nor a checker that crashes or hangs may cost the campaign the record of its run. */
@@ -90,7 +101,7 @@ public final class Canary {
         if (workload.isEmpty() || run.history().describeMissing().isPresent()) {
             return Optional.of(CanaryResult.UNDECIDED);
         }
-        List<Checker> checkers = workload.get().guaranteeCheckers();
+        List<Checker> checkers = checkersOf.apply(workload.get());
         CanaryResult result = CanaryResult.UNDECIDED;
         for (int limit : PREFIXES) {
             byte[] prefix;
@@ -98,7 +109,9 @@ public final class Canary {
                 prefix = in.readNBytes(limit);
             }
             result = CheckerTrial.of(checkers, parse(prefix), clean);
-            if (result.detected() || prefix.length < limit || Thread.currentThread().isInterrupted()) {
+            if (result.detected()
+                    || prefix.length < limit
+                    || Thread.currentThread().isInterrupted()) {
                 break;
             }
         }
@@ -111,7 +124,9 @@ public final class Canary {
         while (end > 0 && prefix[end - 1] != '\n') {
             end--;
         }
-        HistoryOptions options = HistoryOptions.ofDefaults().withOrder(HistoryOptions.Order.LINES).forOwnRun();
+        HistoryOptions options = HistoryOptions.ofDefaults()
+                .withOrder(HistoryOptions.Order.LINES)
+                .forOwnRun();
         return end == 0
                 ? History.of(List.of())
                 : HistoryReader.readRuns(new ByteArrayInputStream(prefix, 0, end), "history.jsonl", options)

@@ -25,6 +25,9 @@ final class CheckerTrial {
             .withThreads(1)
             .withEvidence(1);
 
+    /** Fewer stale reads may all be legal, because they overlap the writes. */
+    private static final int MIN_FALSE_READS = 20;
+
     private CheckerTrial() {}
 
     /**
@@ -38,8 +41,10 @@ final class CheckerTrial {
         boolean accepted = allValid(before);
         for (Plant plant : Plant.values()) {
             Optional<History> planted = plant.in(original);
+            if (plant == Plant.LOST_WRITE) {
+                accepted &= planted.map(copy -> differences(original, copy)).orElse(0L) >= MIN_FALSE_READS;
+            }
             if (planted.isEmpty()) {
-                accepted &= plant != Plant.LOST_WRITE;
                 continue;
             }
             List<Verdict> after = verdicts(checkers, planted.get());
@@ -51,6 +56,12 @@ final class CheckerTrial {
             accepted &= allValid(after);
         }
         return accepted ? CanaryResult.MISSED : CanaryResult.UNDECIDED;
+    }
+
+    private static long differences(History original, History copy) {
+        return IntStream.range(0, original.size())
+                .filter(i -> !original.get(i).equals(copy.get(i)))
+                .count();
     }
 
     private static boolean allValid(List<Verdict> verdicts) {

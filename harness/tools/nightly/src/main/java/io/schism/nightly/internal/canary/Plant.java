@@ -45,7 +45,9 @@ enum Plant {
                         ? repeating(history, call -> OperationKind.of(call) == OperationKind.READ)
                         : Optional.empty();
             case REPEATED_RESULT -> repeating(history, _ -> true);
-            case INVENTED_VALUE -> withResults(history, (call, result) -> invented(call.value(), result));
+            // Were all results shifted alike, they would agree with each other.
+            case INVENTED_VALUE ->
+                withResults(history, (call, result) -> invented(call.value(), result, OFFSET * (call.index() + 1)));
         };
     }
 
@@ -74,25 +76,27 @@ enum Plant {
     }
 
     /** Changes the parts of a result that do not echo the argument, and keeps its shape. */
-    private static @Nullable Object invented(@Nullable Object argument, @Nullable Object result) {
+    private static @Nullable Object invented(@Nullable Object argument, @Nullable Object result, long offset) {
         if (Objects.equals(argument, result)) {
             return result;
         }
         return switch (result) {
-            case Long number -> number + OFFSET;
-            case String text -> text + OFFSET;
+            case Long number -> number + offset;
+            case String text -> text + offset;
             case List<?> items -> {
                 List<@Nullable Object> changed = new ArrayList<>();
                 for (int i = 0; i < items.size(); i++) {
                     changed.add(invented(
-                            argument instanceof List<?> sent && i < sent.size() ? sent.get(i) : null, items.get(i)));
+                            argument instanceof List<?> sent && i < sent.size() ? sent.get(i) : null,
+                            items.get(i),
+                            offset));
                 }
                 yield changed;
             }
             case Map<?, ?> members -> {
                 Map<Object, @Nullable Object> changed = new LinkedHashMap<>();
-                members.forEach((name, value) ->
-                        changed.put(name, invented(argument instanceof Map<?, ?> sent ? sent.get(name) : null, value)));
+                members.forEach((name, value) -> changed.put(
+                        name, invented(argument instanceof Map<?, ?> sent ? sent.get(name) : null, value, offset)));
                 yield changed;
             }
             case null, default -> result;

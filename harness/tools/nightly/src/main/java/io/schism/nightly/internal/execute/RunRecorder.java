@@ -1,12 +1,11 @@
 package io.schism.nightly.internal.execute;
 
-import io.schism.nightly.internal.store.CanaryResult;
-import io.schism.nightly.internal.canary.Canary;
 import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.budget.DiskBudget;
 import io.schism.nightly.internal.budget.TimeBudget;
+import io.schism.nightly.internal.canary.Canary;
 import io.schism.nightly.internal.execute.CampaignJob.Attempt;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.PinnedBuilds;
@@ -17,6 +16,7 @@ import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.process.Runner;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.CanaryResult;
 import io.schism.nightly.internal.store.Purpose;
 import io.schism.nightly.internal.triage.Triage;
 import io.schism.results.spi.result.Finding;
@@ -127,7 +127,8 @@ final class RunRecorder {
         Path directory = attempt.outcome().directory();
         CampaignRun counted =
                 directory == null ? run : run.withStarved(failure -> overloads.mayExplain(failure, directory));
-        return Optional.of(store(job, triage.decide(new Canary(plugins, campaignDirectory).tryOn(counted), gate), gate));
+        return Optional.of(
+                store(job, triage.decide(new Canary(plugins, campaignDirectory).tryOn(counted), gate), gate));
     }
 
     /** Returns the record of a run, with what is known about its failures without trials. */

@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.plan;
 
-import io.schism.nightly.internal.store.CanaryResult;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.assess.UpgradeAnswer;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.CanaryResult;
 import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Omission.Cause;

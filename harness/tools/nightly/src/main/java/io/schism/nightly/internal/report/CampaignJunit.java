@@ -65,7 +65,7 @@ final class CampaignJunit {
             }
             cases.add(completeness(runs));
         }
-        cases.add(whole("canary", campaign.assessed().completeness().canaryProblem(), CaseStatus.ERROR));
+        cases.add(canary());
         if (campaign.assessed().gate().failsOnNewHarm()) {
             cases.add(newHarm());
         }
@@ -186,6 +186,13 @@ final class CampaignJunit {
                         .filter(CampaignAssessment::failsOnNewHarm)
                         .map(CampaignAssessment::describeNewHarm),
                 CaseStatus.FAILURE);
+    }
+
+    private Case canary() {
+        Completeness completeness = campaign.assessed().completeness();
+        return completeness.canaryDetected() || completeness.canaryProblem().isPresent()
+                ? whole("canary", completeness.canaryProblem(), CaseStatus.ERROR)
+                : whole("canary", Optional.of("no history has taken a planted violation"), CaseStatus.SKIPPED);
     }
 
     private Case whole(String name, Optional<String> problem, CaseStatus ofProblem) {

@@ -39,11 +39,7 @@ final class CampaignLines {
 
     /** Reads every line, also those of early canaries. */
     static final StoredFormat<Entry> ENTRIES = CampaignLine.FORMAT.as(
-            line -> line.purpose() instanceof CampaignLine.Canary
-                    ? new Entry(
-                            EarlyCanaries.remainder(line).map(CampaignLines::read),
-                            Optional.of(EarlyCanaries.expected(line)))
-                    : new Entry(Optional.of(read(line)), Optional.empty()),
+            CampaignLines::entry,
             entry -> entry.canary().orElseGet(() -> stored(entry.run().orElseThrow())));
 
     /**
@@ -57,6 +53,15 @@ final class CampaignLines {
     private static final String EXCUSED = "excused.";
 
     private CampaignLines() {}
+
+    private static Entry entry(CampaignLine line) {
+        if (!(line.purpose() instanceof CampaignLine.Canary)) {
+            return new Entry(Optional.of(read(line)), Optional.empty());
+        }
+        var _ = StoredTests.read(line.test()); // damage is refused here as in any other line
+        return new Entry(
+                EarlyCanaries.remainder(line).map(CampaignLines::read), Optional.of(EarlyCanaries.expected(line)));
+    }
 
     private static CampaignLine stored(CampaignRun run) {
         RunRequest request = run.request();

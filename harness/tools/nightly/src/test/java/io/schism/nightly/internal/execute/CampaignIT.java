@@ -119,7 +119,7 @@ class CampaignIT {
 
     @Test
     void isUnknownWhenStoppedUntilResumedToCompletion() throws IOException {
-        CampaignReport stopped = campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+        CampaignReport stopped = campaign(FAKE_SCHISM.formatted("valid", "invalid"), 2, 1, 1);
 
         assertThat(stopped.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(stopped.reason())
@@ -139,7 +139,7 @@ class CampaignIT {
 
     @Test
     void isInvalidWhenStoppedAfterAFailure() throws IOException {
-        CampaignReport report = campaign(FAKE_SCHISM.formatted("invalid", "invalid"), 3, 1, 1);
+        CampaignReport report = campaign(FAKE_SCHISM.formatted("invalid", "invalid"), 2, 1, 1);
 
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(report.reason()).isEqualTo("1 kind of failure in 2 runs: scripted verdict");
@@ -171,13 +171,13 @@ class CampaignIT {
 
     @Test
     void isValidWhenResumedAfterItsLastRun() throws IOException {
-        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 2, 1, 1);
         planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 2, 1, 1, MachineCapacity.SINGLE);
 
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
-        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 2);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(1, 2);
     }
 
     @Test
@@ -202,8 +202,8 @@ class CampaignIT {
 
         fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(9));
 
-        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 3);
-        assertThat(directory().runs().get(1).target()).isEqualTo("elsewhere");
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(1, 3);
+        assertThat(directory().runs().get(0).target()).isEqualTo("elsewhere");
         assertThat(CampaignShard.read(directory().path()).orElseThrow().plan()).isEqualTo(plan.digest());
         planOptions = new PlanOptions(Optional.of(8L), Optional.empty(), 9, 1, 2, MachineCapacity.SINGLE);
         assertThatThrownBy(() -> fullCampaign("", BUDGET)).hasMessageContaining("another --seed or --plan");
@@ -337,7 +337,7 @@ class CampaignIT {
                 .singleElement()
                 .asString()
                 .matches("skipped explore on etcd .*, lock-step: no lock-step here");
-        assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
+        assertThat(directory().runs()).hasSize(8).noneMatch(CampaignRun::exploration);
         assertThat(directory().page()).content(StandardCharsets.UTF_8).contains("no lock-step here");
     }
 
@@ -354,7 +354,7 @@ class CampaignIT {
         CampaignReport report = StandInLockStep.without(() -> campaignWhoseExplorationsExitWith(70));
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
-        assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
+        assertThat(directory().runs()).hasSize(8).noneMatch(CampaignRun::exploration);
         assertThat(lines).anyMatch(line -> line.startsWith("not available: lock-step"));
         assertThat(report.consoleLines()).anyMatch(line -> line.matches("VALID without .*lock-step .*"));
         assertThat(directory().page()).content(StandardCharsets.UTF_8).contains("lock-step is not installed");
@@ -457,7 +457,7 @@ class CampaignIT {
         CampaignReport report = fullCampaign(diverges, BUDGET.multipliedBy(2));
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).startsWith("every regression file must pass, but these did not: replay a.yaml");
-        assertThat(directory().runs().get(1).request().arguments()).doesNotContain("read=logged");
+        assertThat(directory().runs().get(0).request().arguments()).doesNotContain("read=logged");
 
         Files.writeString(file, "seed: 2\n", StandardOpenOption.APPEND);
         assertThat(fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(3))
@@ -560,13 +560,12 @@ class CampaignIT {
 
     @Test
     void retriesAnInconclusiveRunOnce() throws IOException {
-        String unknownOnce =
-                "$([ -e \"$0.tried\" ] && echo valid || echo unknown); case $(cat \"$2\") in *stale*) ;; *) touch \"$0.tried\";; esac";
+        String unknownOnce = "$([ -e \"$0.tried\" ] && echo valid || echo unknown); touch \"$0.tried\"";
 
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted(unknownOnce, "invalid"), BUDGET.multipliedBy(2));
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
-        assertThat(directory().runs()).extracting(Purposes::numberOf).startsWith(0, 1, 1, 2);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).startsWith(1, 1, 2);
     }
 
     @Test
@@ -580,12 +579,12 @@ class CampaignIT {
 
     @Test
     void givesUpAfterOneRetryEvenAcrossAnInterruption() throws IOException {
-        campaign(FAKE_SCHISM.formatted("unknown", "invalid"), 2, 1, 1);
+        campaign(FAKE_SCHISM.formatted("unknown", "invalid"), 1, 1, 1);
 
         CampaignReport report = campaign(FAKE_SCHISM.formatted("unknown", "invalid"), 2, 1, 1);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 1, 2);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(1, 1, 2);
     }
 
     @Test
@@ -618,7 +617,7 @@ class CampaignIT {
 
         assertThat(directory().runs())
                 .extracting(run -> Integer.signum(Purposes.numberOf(run)))
-                .startsWith(0, -1, 1);
+                .startsWith(-1, 1);
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(report.consoleLines()).anyMatch(line -> line.matches("NEW  \\w+  replay a.yaml on ratis.*"));
         assertThat(lines).anyMatch(line -> line.endsWith("b.yaml: it is for etcd, which this campaign does not test"));
@@ -710,11 +709,11 @@ class CampaignIT {
 
     @Test
     void adoptsOrphanedRun() throws IOException {
-        // Given a campaign that was killed during its third run, which then finished as an orphan and found a bug
-        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+        // Given a campaign that was killed during its second run, which then finished as an orphan and found a bug
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 2, 1, 1);
         List<String> lines = Files.readAllLines(directory().path().resolve("campaign.jsonl"));
-        CampaignRun third = directory().runs().get(2);
-        Files.write(directory().path().resolve("campaign.jsonl"), lines.subList(0, 2));
+        CampaignRun second = directory().runs().get(1);
+        Files.write(directory().path().resolve("campaign.jsonl"), lines.subList(0, 1));
         CampaignShard progress = CampaignShard.read(directory().path()).orElseThrow();
         Files.delete(directory().path().resolve(CampaignShard.FILE));
         progress.write(directory());
@@ -724,14 +723,14 @@ class CampaignIT {
                         "verdict", "invalid",
                         "reason", "found by the orphaned run",
                         "directory",
-                                directory().path().resolve(third.directory()).toString())));
+                                directory().path().resolve(second.directory()).toString())));
         List<String> command =
                 new ArrayList<>(List.of("sh", runs.resolve("schism").toString()));
         command.addAll(
                 List.of("test", directory().path().resolve("last-test.yaml").toString()));
-        TestSpec test = third.request()
+        TestSpec test = second.request()
                 .test()
-                .with(TestKey.TARGET_NAME, third.target())
+                .with(TestKey.TARGET_NAME, second.target())
                 .with(TestKey.FAIL_FAST, true)
                 .with(TestKey.KEEP_DATA, true);
         command.addAll(
@@ -739,11 +738,11 @@ class CampaignIT {
         Files.writeString(
                 directory().path().resolve("running.json"),
                 Json.line(Map.of(
-                        "pid", Long.MAX_VALUE, "at", third.started().toString(), "command", command, "test", test)));
+                        "pid", Long.MAX_VALUE, "at", second.started().toString(), "command", command, "test", test)));
         // When
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 1, 1, 1);
         // Then
-        assertThat(directory().runs().get(2).result().reason()).isEqualTo("found by the orphaned run");
+        assertThat(directory().runs().get(1).result().reason()).isEqualTo("found by the orphaned run");
         assertThat(directory().path().resolve("running.json")).doesNotExist();
     }
 

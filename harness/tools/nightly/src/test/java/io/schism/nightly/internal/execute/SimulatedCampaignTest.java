@@ -426,7 +426,7 @@ class SimulatedCampaignTest {
     private Path plannedRun() {
         return campaign.directory()
                 .path()
-                .resolve(campaign.directory().runs().get(1).directory());
+                .resolve(campaign.directory().runs().getFirst().directory());
     }
 
     private void assertStatus(String expected, CampaignReport report) {

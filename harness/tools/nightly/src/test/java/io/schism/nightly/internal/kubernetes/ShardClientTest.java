@@ -86,10 +86,10 @@ class ShardClientTest {
 
     @Test
     void replacementPodContinuesWithTheSamePlanAndTheRunsSoFar() throws Exception {
-        Path evicted = runPod(1, "evicted", false, 0, 1);
+        Path evicted = runPod(1, "evicted", false, 1);
         probe = "exit 1";
         Path replacement = runPod(1, "replacement", true, 3);
-        runPod(2, "other", true, 0, 2);
+        runPod(2, "other", true, 2);
 
         assertThat(lines)
                 .filteredOn(line -> line.startsWith("campaign tonight, plan "))
@@ -100,7 +100,7 @@ class ShardClientTest {
         assertThat(replacement.resolve("start.json"))
                 .content(StandardCharsets.UTF_8)
                 .contains("--shard=1/2");
-        assertThat(shards.shard(1).runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 3);
+        assertThat(shards.shard(1).runs()).extracting(Purposes::numberOf).containsExactly(1, 3);
         CampaignReport report = shards.merge(Map.of());
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
         assertThat(shards.campaign().path().resolve("part-1/runs/set/1/verdict.json"))
@@ -112,8 +112,8 @@ class ShardClientTest {
 
     @Test
     void onlyTheFirstRunWithAFailureArrivesInFull() throws Exception {
-        runPod(1, "first", true, 0, 1, FAILING, FAILING + 2);
-        runPod(2, "second", true, 0, FAILING + 1);
+        runPod(1, "first", true, 1, FAILING, FAILING + 2);
+        runPod(2, "second", true, FAILING + 1);
 
         assertThat(shards.merge(Map.of()).verdict()).isEqualTo(Verdict.INVALID);
         Path merged = shards.campaign().path();
@@ -165,13 +165,13 @@ class ShardClientTest {
         Path pod = Files.createDirectories(directory.resolve("pod"));
         ShardClient client = new ShardClient(shards, 1, new PortableCommand(), Long.MAX_VALUE, lines::add);
         connect(pod, client, false);
-        record(pod, 1, 0, 1);
+        record(pod, 1, 1);
         connect(pod, client, false);
         record(pod, 1, 3);
 
         assertThat(connect(pod, client, false)).contains("runs/set/3").doesNotContain("runs/set/1");
         assertThat(connect(pod, client, false)).doesNotContain("runs/set");
-        assertThat(shards.shard(1).runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 3);
+        assertThat(shards.shard(1).runs()).extracting(Purposes::numberOf).containsExactly(1, 3);
 
         Path runs = pod.resolve(PodDirectory.campaign("tonight")).resolve("campaign.jsonl");
         Files.writeString(runs, Files.readString(runs).replace("\"valid\"", "\"unknown\""));
@@ -182,8 +182,8 @@ class ShardClientTest {
 
     @Test
     void reportNamesTheLostNodes() throws Exception {
-        runPod(1, "first", true, 0, 1);
-        runPod(2, "second", true, 0, 2);
+        runPod(1, "first", true, 1);
+        runPod(2, "second", true, 2);
         shards.nodeLost("node2");
         shards.nodeLost("node2");
 
@@ -197,8 +197,8 @@ class ShardClientTest {
     void scheduledNightFailsForAnEarlierOneThatFellSilent(boolean reported, int lastSeen, Verdict expected)
             throws Exception {
         Path caller = leaveLastNight(reported, lastSeen);
-        runPod(1, "first", true, 0, 1);
-        runPod(2, "second", true, 0, 2);
+        runPod(1, "first", true, 1);
+        runPod(2, "second", true, 2);
         shards.checkIn("node1", false);
 
         CampaignReport report = shards.merge(Map.of());
@@ -219,13 +219,13 @@ class ShardClientTest {
     @Test
     void lostNightStillCountsAfterTheCallerThatNoticedItIsReplaced() throws Exception {
         leaveLastNight(false, 2000);
-        runPod(1, "first", true, 0, 1);
+        runPod(1, "first", true, 1);
         shards.checkIn("node1", false);
         assertThat(shards.merge(Map.of(2, "pod p1 is Pending")).verdict()).isEqualTo(Verdict.UNKNOWN);
         shards.close();
 
         shards = open("--image a");
-        runPod(2, "second", true, 0, 2);
+        runPod(2, "second", true, 2);
         shards.checkIn("node1", false);
 
         assertThat(shards.merge(Map.of()).reason()).startsWith("the earlier campaign last-night was lost");
@@ -233,7 +233,7 @@ class ShardClientTest {
 
     /** Leaves the state of an earlier campaign, and returns the file of its caller. */
     private Path leaveLastNight(boolean reported, int yearLastSeen) throws Exception {
-        runPod(1, "of last night", false, 0, 1);
+        runPod(1, "of last night", false, 1);
         shards.checkIn("node2", reported);
         shards.close();
         Path states = directory.resolve("runs/shards");
@@ -251,8 +251,8 @@ class ShardClientTest {
         Files.writeString(inFirst.resolve("old.schedule"), "steps");
         Files.writeString(inFirst.resolve("other"), "no schedule");
 
-        runPod(1, "first", true, 0, 1);
-        Path inSecond = runPod(2, "second", true, 0, 2).resolve(shrunk);
+        runPod(1, "first", true, 1);
+        Path inSecond = runPod(2, "second", true, 2).resolve(shrunk);
 
         assertThat(inSecond.resolve("old.schedule")).hasContent("steps");
         assertThat(inSecond.resolve("other")).doesNotExist();
@@ -260,7 +260,7 @@ class ShardClientTest {
 
     @Test
     void isUnknownWhenAShardNeverStartsAndCanBeResumed() throws Exception {
-        runPod(1, "only", true, 0, 1);
+        runPod(1, "only", true, 1);
 
         CampaignReport report = shards.merge(Map.of(2, "pod p1 is Pending"));
 
@@ -269,7 +269,7 @@ class ShardClientTest {
         shards.close();
         assertThatThrownBy(() -> open("--image b")).hasMessageContaining("was started with --image a");
         shards = open("--image a");
-        runPod(2, "late", true, 0, 2);
+        runPod(2, "late", true, 2);
         assertThat(shards.merge(Map.of()).verdict()).isEqualTo(Verdict.VALID);
         shards.close();
         shards = open("--image b");
@@ -283,13 +283,13 @@ class ShardClientTest {
         shards.discard();
         shards.close();
         shards = open("max-p99: 2s\nmax-unknown: 0%\n", "");
-        runPod(1, "first", true, 0, 1);
+        runPod(1, "first", true, 1);
         shards.close();
 
         assertThatThrownBy(() -> open("max-p99: 3s\n", "")).hasMessageContaining("started with another --matrix");
 
         shards = open("max-p99: 2s\nmax-unknown: 50%\n", "");
-        runPod(2, "second", true, 0, 2);
+        runPod(2, "second", true, 2);
         CampaignReport report = shards.merge(Map.of());
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
         assertThat(report.result().assessment().completeness().reason()).contains("of 2 runs", "50 % tolerated");
@@ -365,7 +365,7 @@ class ShardClientTest {
                 Files.createDirectories(files.resolve(file).getParent());
                 Files.writeString(files.resolve(file), "of " + pod.getFileName());
             }
-            String verdict = run == 0 || run >= FAILING ? "invalid" : "valid";
+            String verdict = run >= FAILING ? "invalid" : "valid";
             Files.writeString(
                     campaign.resolve("campaign.jsonl"),
                     SampleRuns.completed(

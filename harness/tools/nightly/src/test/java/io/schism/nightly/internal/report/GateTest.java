@@ -252,7 +252,8 @@ class GateTest {
 
         assertResults(0, "valid", "valid", "valid");
         assertThat(report().reason()).endsWith("1 of 20 runs inconclusive after 1 retry (5 % tolerated)");
-        assertThat(CampaignJunit.of(report())).contains("skipped=\"1\"");
+        assertThat(CampaignJunit.of(report()))
+                .contains("skipped=\"2\"", "<skipped message=\"no history has taken a planted violation");
     }
 
     @Test

@@ -59,7 +59,7 @@ class MergedCampaignTest {
         CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, two), merged());
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
-        assertThat(merged().runs()).hasSize(4);
+        assertThat(merged().runs()).hasSize(2);
         assertThat(merged().path().resolve("part-2/runs/set/b/report.html")).hasContent("of b");
         assertThat(merged().path().resolve("campaign.html"))
                 .content(StandardCharsets.UTF_8)
@@ -186,12 +186,12 @@ class MergedCampaignTest {
         assertThat(MergedCampaign.of(Plugins.installed(), List.of(one, two), merged())
                         .verdict())
                 .isEqualTo(Verdict.VALID);
-        assertThat(merged().runs()).hasSize(4);
+        assertThat(merged().runs()).hasSize(2);
         assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one), merged()))
                 .hasMessageContaining("already holds a campaign");
         assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one), CampaignDirectory.at(one)))
                 .hasMessageContaining("already holds a campaign");
-        assertThat(CampaignDirectory.at(one).runs()).hasSize(2);
+        assertThat(CampaignDirectory.at(one).runs()).hasSize(1);
     }
 
     @Test

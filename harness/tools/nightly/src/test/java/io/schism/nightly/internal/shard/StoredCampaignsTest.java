@@ -78,10 +78,9 @@ class StoredCampaignsTest {
                                 Stream.of("failures", "old", "undecided")
                                         .flatMap(key -> summary.path(key).findValuesAsString("id").stream()))
                         .toList());
-        assertThat(merged().runs().stream().map(CampaignRun::fingerprints).skip(1))
+        assertThat(merged().runs().stream().map(CampaignRun::fingerprints))
                 .isEqualTo(CampaignDirectory.at(shard).runs().stream()
                         .map(CampaignRun::fingerprints)
-                        .skip(1)
                         .toList());
     }
 
@@ -102,7 +101,8 @@ class StoredCampaignsTest {
         Path stored = StoredSamples.ROOT.resolve(name);
         CampaignDirectory written = merged();
 
-        written.replace(CampaignDirectory.at(stored).runs());
+        written.write("campaign.jsonl", Files.readString(stored.resolve("campaign.jsonl")));
+        written.replace(written.runs());
         CampaignTarget.write(CampaignTarget.read(stored), written);
         BaselineFile.store(BaselineFile.storedIn(stored), written);
         written.write("plan.json", StoredPlan.in(stored).orElseThrow().json());
@@ -186,13 +186,13 @@ class StoredCampaignsTest {
     void continuesAnUnversionedCampaignAfterATornLine() throws IOException {
         CampaignDirectory campaign = CampaignDirectory.at(copy("unversioned"));
         List<CampaignRun> runs = campaign.runs();
-        String line = CampaignDirectory.lines(runs.subList(1, 2));
+        String line = CampaignDirectory.lines(runs);
         Files.writeString(campaign.runsFile(), line.substring(0, line.length() / 2), StandardOpenOption.APPEND);
         assertThat(campaign.runs()).isEqualTo(runs);
 
-        campaign.add(runs.get(1));
+        campaign.add(runs.getFirst());
 
-        assertThat(campaign.runs()).containsExactly(runs.get(0), runs.get(1), runs.get(1));
+        assertThat(campaign.runs()).containsExactly(runs.getFirst(), runs.getFirst());
     }
 
     static Stream<Arguments> stateFiles() {
