@@ -19,7 +19,7 @@ class OwnSettingsTest {
     @Test
     void offersNeitherDefaultsNorWhatMakesTheCluster() {
         TestSpec target = TestSpec.parse("--system etcd --set read=serializable --set tls=mutual --set auth=on"
-                + " --set heartbeat=0.1s --set upgrade-to=3.7 --set flag=--wal-dir=/wal --set etcd.max-wals=3");
+                + " --set heartbeat=100ms --set upgrade-to=3.7 --set flag=--wal-dir=/wal --set etcd.max-wals=3");
 
         assertThat(OwnSettings.of(target, List.of(), plugins).all())
                 .extracting(Setting::spelling)

@@ -45,11 +45,6 @@ public final class OwnSettings {
         }
     }
 
-    /** Returns the settings of a target whose entries of {@code set} all come from the command line. */
-    public static OwnSettings of(TestSpec target, Plugins plugins) {
-        return of(target, List.of(), plugins);
-    }
-
     /**
      * Returns the settings of a target. Reads no file.
      *

@@ -14,6 +14,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -91,8 +92,12 @@ final class ComposeProject implements UserContainers {
         NodeSelection.Result whole =
                 TrialStart.select(model, declared, system, helperImage).withNotes(networks.notes());
         Map<String, Integer> ports = whole.ports();
-        NodeSelection.Result selection =
-                whole.withModel(new SharedOptions(whole.model(), ports.keySet(), system).without(without));
+        NodeSelection.Result selection = whole.withModel(
+                        new SharedOptions(whole.model(), ports.keySet(), system).without(without))
+                .withNotes(without.stream()
+                        .filter(id -> !id.startsWith(TestSpec.SETTING))
+                        .map(id -> "the nodes run without the file's " + id.replace(':', ' '))
+                        .toList());
         return new Compose(
                 file.toAbsolutePath().normalize(),
                 ports.entrySet().stream()

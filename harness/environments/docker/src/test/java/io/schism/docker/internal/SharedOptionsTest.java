@@ -24,7 +24,8 @@ class SharedOptionsTest {
 
     @Test
     void offersOnlyWhatTheNodesShareAndWhatNamesNothing() throws IOException {
-        String shared = "SYNC: never, LEADER: a, DB_ROOT_PASSWORD: x, TLS_MODE: strict, LOGS: /logs, CLUSTER_ID: x7";
+        String shared =
+                "SYNC: never, LEADER: a, DB_ROOT_PASSWORD: shared-7f3a, TLS_MODE: strict, LOGS: /logs, CLUSTER_ID: x7";
 
         NodeOptions options = options("""
                 services:

@@ -76,10 +76,10 @@ class FromFileIT {
         List<String> lines = List.of(
                 "unsafe-no-fsync: true",
                 "heartbeat-interval: 50",
-                "backend-batch-interval: 1.5ms",
-                "warning-apply-duration: 0.125s",
+                "backend-batch-interval: 1m0.5s",
+                "warning-apply-duration: 1m0.25s",
                 "watch-progress-notify-interval: 1.125s");
-        TestSpec written = etcd("name: a\n" + String.join("\n", lines));
+        TestSpec written = etcd("name: a\nlisten-client-urls: http://127.0.0.1:2379\n" + String.join("\n", lines));
         TestSpec whole = FromFile.resolve(written, Plugins.installed(), printed::add);
         OwnSettings own = ownSettings(written);
 
@@ -88,8 +88,10 @@ class FromFileIT {
             List<String> rest = lines.stream()
                     .filter(line -> !line.equals(setting.spelling()))
                     .toList();
-            TestSpec expected =
-                    FromFile.resolve(etcd("name: a\n" + String.join("\n", rest)), Plugins.installed(), printed::add);
+            TestSpec expected = FromFile.resolve(
+                    etcd("name: a\nlisten-client-urls: http://127.0.0.1:2379\n" + String.join("\n", rest)),
+                    Plugins.installed(),
+                    printed::add);
             assertThat(whole.overriddenBy(own.without(TestSpec.EMPTY, Set.of(setting)))
                             .get(TestKey.SET))
                     .isEqualTo(expected.get(TestKey.SET));
