@@ -9,7 +9,6 @@ import io.schism.nightly.internal.assess.Incidents;
 import io.schism.nightly.internal.assess.LastNight;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.report.Banner.Remark;
-import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.ScopeText;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,11 +60,9 @@ final class Morning {
                 .ifPresent(outage -> clauses.add("the longest outage was "
                         + Formats.duration(outage.duration().toNanos()) + ", after "
                         + outage.incident().label()));
-        // What cannot happen to a target, such as replacing the container of a local process, is no gap.
         name(
                         targets,
                         target -> target.notTried().stream()
-                                .filter(left -> left.why().cause() != Omission.Cause.TARGET)
                                 .map(Incidents.NotTried::incident)
                                 .toList())
                 .ifPresent(names -> clauses.add("not tried: " + names));
