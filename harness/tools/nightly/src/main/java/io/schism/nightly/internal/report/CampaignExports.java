@@ -140,7 +140,8 @@ final class CampaignExports {
 
     /** Lists the harm, the cause and what to do. */
     private static void listRow(Overview.Row row, String title, List<String> lines) {
-        lines.add(row.harm() + " in " + row.software() + ": " + title);
+        boolean namesHarm = title.toLowerCase(Locale.ROOT).contains(row.harm().toLowerCase(Locale.ROOT));
+        lines.add(namesHarm ? title : row.harm() + ": " + title);
         if (!row.needs().isEmpty()) {
             lines.add("cause   " + row.needs());
         }

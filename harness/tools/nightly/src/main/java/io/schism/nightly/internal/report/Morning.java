@@ -113,9 +113,6 @@ final class Morning {
         if (!assessed.fixed().isEmpty()) {
             changes.add(assessed.fixed().getFirst().id() + more(assessed.fixed()) + " fixed");
         }
-        if (!last.otherBuilds().isEmpty()) {
-            changes.add("another build or other settings (" + String.join(", ", last.otherBuilds()) + ")");
-        }
         boolean undecided = !assessed.unclassified().isEmpty()
                 || assessed.rejected().stream().anyMatch(FindingCard::undecided)
                 || assessed.runs().stream().allMatch(CampaignRun::inconclusive);
@@ -126,7 +123,10 @@ final class Morning {
                 + last.status()
                         .filter(status -> !status.equals(assessed.result().status()))
                         .map(", which was "::concat)
-                        .orElse("");
+                        .orElse("")
+                + (last.otherBuilds().isEmpty()
+                        ? ""
+                        : "; the build or the settings differ: " + String.join(", ", last.otherBuilds()));
     }
 
     /** Names the worst of what runs have shown, and what does not fail the campaign. */

@@ -223,21 +223,30 @@ record Overview(List<Answer> upgrades, List<Row> news, List<Row> risks, List<Row
         FindingCard kind = alike.get(0);
         Sighting sighting = new Sighting(assessed.directory(), kind.representative(), kind.finding());
         Diagnosis diagnosis = sighting.finding().diagnosis();
-        boolean limit = kind.failure().exceedsLimit();
+        String harm = sighting.risk().label();
+        String title = diagnosis.title();
+        String needs = describeNeeds(
+                sighting.risk(), sighting, sighting.realTime() ? "seen in real time" : "seen in lock-step");
+        if (kind.failure().exceedsLimit()) {
+            harm = "Limit";
+            title = kind.reason();
+            needs = "";
+        } else if (kind.ownCause().isPresent()) {
+            // The title ends with the cause, which has a place of its own in a row.
+            String cause = kind.ownCause().get().sentence();
+            harm = sighting.risk() == ClientHarm.NONE ? "At risk" : harm;
+            title = title.replace(". " + cause, "");
+            needs = sentence(cause);
+        }
         return new Row(
                 kind.status(),
-                limit ? "Limit" : sighting.risk().label(),
-                limit ? kind.reason() : diagnosis.title(),
+                harm,
+                title,
                 alike.stream()
                         .map(each -> each.finding().target().software())
                         .distinct()
                         .collect(Collectors.joining(", ")),
-                limit
-                        ? ""
-                        : describeNeeds(
-                                sighting.risk(),
-                                sighting,
-                                sighting.realTime() ? "seen in real time" : "seen in lock-step"),
+                needs,
                 diagnosis.advice().isEmpty() ? "Replay it with the command on its card." : sentence(diagnosis.advice()),
                 kind.anchor(),
                 List.of(),

@@ -61,7 +61,7 @@ class MorningTest {
         campaign.version = "3.5.12";
         assertThat(night().consoleLines())
                 .anyMatch(line -> line.startsWith("known bugs"))
-                .anyMatch(line -> line.matches("changed +Another build or other settings \\(etcd 3.5.12.*"));
+                .anyMatch(line -> line.contains("the build or the settings differ: etcd 3.5.12"));
     }
 
     @Test

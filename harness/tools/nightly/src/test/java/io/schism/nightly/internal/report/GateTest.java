@@ -117,7 +117,7 @@ class GateTest {
         assertResults(1, "invalid", "valid", "valid");
         assertThat(report().consoleLines().subList(0, 3))
                 .satisfiesExactly(
-                        harm -> assertThat(harm).startsWith("Data loss in etcd"),
+                        harm -> assertThat(harm).startsWith("Data loss: "),
                         cause -> assertThat(cause).startsWith("cause "),
                         action -> assertThat(action).startsWith("to do "));
         assertThat(report().consoleLines().get(3))
