@@ -30,6 +30,14 @@ class ComparisonFormatsTest {
     private static final List<ReferenceEvidence> EVIDENCE = List.of(
             new ReferenceEvidence.NoReference(),
             new ReferenceEvidence.SameBuild(),
+            new ReferenceEvidence.OfSettings(
+                    ReferenceEvidence.OfSettings.Outcome.NEEDS_OWN,
+                    true,
+                    List.of(new ReferenceEvidence.OfSettings.Setting("SYNC=no", "store.env")),
+                    "ack-synced",
+                    new Trials(11, 12),
+                    new Trials(0, 13)),
+            new ReferenceEvidence.NotKept("/data", "it is on tmpfs", "mount a volume", "compose.yaml"),
             new ReferenceEvidence.KnownInReference(),
             new ReferenceEvidence.OfLibrary(),
             new ReferenceEvidence.Unattributed(),

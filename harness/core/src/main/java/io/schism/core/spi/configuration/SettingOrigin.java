@@ -1,5 +1,6 @@
 package io.schism.core.spi.configuration;
 
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 
 /**
@@ -25,6 +26,16 @@ public record SettingOrigin(String id, String part, String otherwise, String spe
     public static SettingOrigin given(String name, String value, String file) {
         String spelling = file.isEmpty() ? "--set " + name + "=" + value : name + ": " + value;
         return new SettingOrigin(TestSpec.SETTING + name, "", "", spelling, file);
+    }
+
+    /** Returns the origin of the key {@code storage}, which no trial leaves out. */
+    public static SettingOrigin ofStorage(String file) {
+        return new SettingOrigin(TestKey.STORAGE.name(), "", "", "", file);
+    }
+
+    /** Returns whether it is the origin of the key {@code storage}. */
+    public boolean isOfStorage() {
+        return id.equals(TestKey.STORAGE.name());
     }
 
     /** Returns a copy that accounts for only some words of the value. */

@@ -164,7 +164,7 @@ public record FindingCard(
                 List<Anomaly> symptoms =
                         all.stream().flatMap(Occurrence::effects).distinct().toList();
                 finding = cause.get().diagnose(sighting, symptoms).withReproducer(reproducer);
-                card = cause.get().lead(card, finding, symptoms);
+                card = cause.get().lead(card, finding);
             }
             kinds.add(new FindingCard(
                     finding,
@@ -223,9 +223,12 @@ public record FindingCard(
                 stored.map(Failure.Card::violation).orElse(decision.failure().message()),
                 events,
                 stored.map(Failure.Card::consequences).orElse(""),
-                // Only a new failure has a first bad build.
+                // Only a new failure has a first bad build, unless the user's files cause it.
                 // A rehearsal only starts on its build, which is therefore not to blame.
-                builds.isEmpty() || run.rehearsal() || decision.status() != Status.NEW
+                builds.isEmpty()
+                                || run.rehearsal()
+                                || decision.status() != Status.NEW
+                                || OwnCause.of(decision.lead()).isPresent()
                         ? run.build()
                         : run.build() + "; " + builds,
                 RunLinks.report(directory, run),
@@ -259,6 +262,11 @@ public record FindingCard(
     /** Returns the worst harm that was seen. */
     public ClientHarm harm() {
         return ClientHarm.of(finding.anomaly());
+    }
+
+    /** Returns the label of its {@link #harm}, or {@code Data at risk} if it has only broken rules about durability. */
+    public String harmLabel() {
+        return OwnCause.harmLabel(finding);
     }
 
     /** Returns the setting or the storage that causes it; empty if none is known to. */

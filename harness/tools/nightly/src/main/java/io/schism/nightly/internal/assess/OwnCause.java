@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the user's own files or options do to cause a failure, in their words. Failures with equal causes share a card.
@@ -73,13 +74,29 @@ public record OwnCause(String clause, String advice) {
                 symptoms,
                 symptoms.stream().anyMatch(ClientHarm::isMissingSync)
                         && Diagnoses.followsPowerFailure(worst.run(), worst.worst()));
-        Diagnosis diagnosis = new Diagnosis(clause, harm + ". " + sentence(), advice, worst.anomaly(), worst.needs());
         return found.restated(
-                found.status(), found.harm(), found.failures(), found.anomalies(), found.episodes(), diagnosis);
+                found.status(),
+                found.harm(),
+                found.failures(),
+                Stream.concat(Stream.of(worst.anomaly()), symptoms.stream())
+                        .distinct()
+                        .toList(),
+                found.episodes(),
+                new Diagnosis(clause, capitalized(harm) + ". " + sentence(), advice, worst.anomaly(), worst.needs()));
+    }
+
+    /** Returns the label of the worst harm of a {@linkplain #diagnose diagnosed} finding, or of what it puts at risk. */
+    static String harmLabel(Finding finding) {
+        ClientHarm harm = ClientHarm.of(finding.anomaly());
+        return harm == ClientHarm.NONE && finding.anomalies().stream().anyMatch(ClientHarm::endangersData)
+                ? "Data at risk"
+                : harm.label();
     }
 
     /** Returns a card that starts with the title of a {@linkplain #diagnose diagnosed} finding, and lists its other symptoms. */
-    Failure.Card lead(Failure.Card card, Finding finding, List<Anomaly> symptoms) {
+    Failure.Card lead(Failure.Card card, Finding finding) {
+        String label = harmLabel(finding);
+        String title = finding.diagnosis().title();
         List<String> events = new ArrayList<>(List.of(card.violation()));
         events.addAll(card.events());
         if (ClientHarm.of(finding.anomaly()) == ClientHarm.NONE) {
@@ -87,38 +104,43 @@ public record OwnCause(String clause, String advice) {
         }
         return new Failure.Card(
                 card.id(),
-                finding.diagnosis().title(),
+                title.startsWith(label) ? title : label + ": " + uncapitalized(title),
                 events,
-                symptoms.stream()
-                        .filter(other -> !other.equals(finding.anomaly()))
-                        .map(Anomaly::id)
-                        .collect(Collectors.joining(", ")),
+                finding.anomalies().stream().skip(1).map(Anomaly::id).collect(Collectors.joining(", ")),
                 card.build(),
                 card.report(),
                 card.command());
     }
 
     /** Names the harm, and claims no loss that was not seen. */
-    private static String describeHarm(Anomaly worst, List<Anomaly> all, boolean inPowerFailure) {
+    private static String describeHarm(Anomaly worst, List<Anomaly> all, boolean afterPowerFailure) {
         ClientHarm harm = ClientHarm.of(worst);
         if (harm == ClientHarm.NONE) {
             if (all.stream().anyMatch(ClientHarm::isMissingSync)) {
-                return "Data at risk: members acknowledge what they have not synced, which a power failure can lose";
+                return "members acknowledge what they have not synced, which a power failure can lose";
             }
             return all.stream().anyMatch(ClientHarm::endangersData)
-                    ? "Data at risk: a member restarted without what it had acknowledged"
+                    ? "a member restarted without what it had acknowledged"
                     : Diagnosis.title(worst);
         }
-        String what = harm == ClientHarm.DATA_LOSS && !worst.isDivergence()
-                ? "acknowledged writes are lost"
-                : Diagnosis.title(worst);
-        return (what.equals(harm.label()) ? "" : harm.label() + ": ")
-                + what
-                + (inPowerFailure ? (harm == ClientHarm.DATA_LOSS ? " in" : " after") + " a power failure" : "");
+        return harm == ClientHarm.DATA_LOSS && !worst.isDivergence()
+                ? "acknowledged writes are lost" + (afterPowerFailure ? " in a power failure" : "")
+                : Diagnosis.title(worst) + (afterPowerFailure ? " after a power failure" : "");
     }
 
     /** Returns the cause as a sentence without a period. */
     public String sentence() {
-        return clause.substring(0, 1).toUpperCase(Locale.ROOT) + clause.substring(1);
+        return capitalized(clause);
+    }
+
+    private static String capitalized(String text) {
+        return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+    }
+
+    /** Leaves names such as {@code Raft} and {@code G1c} alone. */
+    private static String uncapitalized(String text) {
+        return text.matches("(?s)(?!Raft)[A-Z][a-z ].*")
+                ? text.substring(0, 1).toLowerCase(Locale.ROOT) + text.substring(1)
+                : text;
     }
 }

@@ -305,6 +305,17 @@ public record CampaignTarget(
         return OwnSettings.of(options, origins, plugins);
     }
 
+    /** Returns the name of the file that declares its storage; empty if it has none. */
+    public String deploymentFile() {
+        return options.find(TestKey.COMPOSE)
+                .map(path -> String.valueOf(Path.of(path).getFileName()))
+                .or(() -> origins.stream()
+                        .filter(SettingOrigin::isOfStorage)
+                        .map(SettingOrigin::file)
+                        .findFirst())
+                .orElse("");
+    }
+
     CampaignTarget withOrigins(List<SettingOrigin> found) {
         return new CampaignTarget(
                 name,

@@ -11,6 +11,7 @@ import io.schism.core.spi.run.LockStepService;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,15 @@ final class FromTarget {
 
     /** Returns where the settings of the probed target stand. Of two builds, only one need accept the file. */
     List<SettingOrigin> origins(CampaignTarget target) {
+        List<SettingOrigin> all = new ArrayList<>(originsOfSettings(target));
+        if (target.options().has(TestKey.STORAGE) && !written.has(TestKey.STORAGE)) {
+            all.add(SettingOrigin.ofStorage(
+                    String.valueOf(Path.of(written.get(TestKey.FROM)).getFileName())));
+        }
+        return all;
+    }
+
+    private List<SettingOrigin> originsOfSettings(CampaignTarget target) {
         return origins.orElseGet(() -> {
             TestSpec test = written.overriddenBy(target.options().only(List.of(TestKey.IMAGE, TestKey.ENV)::contains));
             try {

@@ -234,7 +234,7 @@ record Overview(List<Answer> upgrades, List<Row> news, List<Row> risks, List<Row
         } else if (kind.ownCause().isPresent()) {
             // The title ends with the cause, which has a place of its own in a row.
             String cause = kind.ownCause().get().sentence();
-            harm = sighting.risk() == ClientHarm.NONE ? "At risk" : harm;
+            harm = kind.harmLabel();
             title = title.replace(". " + cause, "");
             needs = sentence(cause);
         }

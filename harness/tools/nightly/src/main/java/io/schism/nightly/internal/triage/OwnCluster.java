@@ -12,13 +12,11 @@ import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.DataLoss;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Needs;
-import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.ReferenceEvidence.OfSettings;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,11 +44,13 @@ final class OwnCluster {
 
     /** Returns the evidence on a real-time failure that no known bug of a release explains. */
     ReferenceEvidence presume(CampaignRun run, Finding decision) {
-        boolean released = isUnchanged(run);
-        boolean counts = !released
+        // A release has had its known bugs excused, within their bounds. Any other build is its own reference by
+        // request.
+        boolean recognitionExcuses = run.explanation().build().custom();
+        boolean counts = !isUnchanged(run)
                 || decision.failures().stream()
                         .anyMatch(failure ->
-                                counts(failure, Diagnoses.of(run, failure).needs(), false));
+                                counts(failure, Diagnoses.of(run, failure).needs(), recognitionExcuses));
         if (!counts && decision.explained()) {
             return new ReferenceEvidence.SameBuild();
         }
@@ -69,8 +69,10 @@ final class OwnCluster {
         if (comparison == null || !(target.unchanged() || comparison.reference().unchanged())) {
             return search;
         }
-        return search.counting(
-                listed -> counts(listed.lead(), listed.diagnosis().needs(), true));
+        return search.counting(listed -> {
+            Needs needs = listed.diagnosis().needs();
+            return counts(listed.lead(), needs, true) && (needs.ownSettings() || !needs.shrunk());
+        });
     }
 
     /** Returns the settings that only Schism has given to a run, and that may excuse its failure. */
@@ -85,18 +87,13 @@ final class OwnCluster {
                         && !run.explanation().build().custom());
     }
 
-    /**
-     * A defect is a known bug, whichever setting exposes it. Documented behavior is what the user has asked for.
-     *
-     * @param trusted whether shrinking has tried to do without the settings in {@code needs}
-     */
-    private boolean counts(Failure failure, Needs needs, boolean trusted) {
+    /** A defect is a known bug, whichever setting exposes it. Documented behavior is what the user has asked for. */
+    private boolean counts(Failure failure, Needs needs, boolean recognitionExcuses) {
         Optional<KnownBug> entry = catalog.find(failure.bug());
-        if (entry.isPresent()) {
-            return entry.get().documented() && !entry.get().replacesRule() && needs.ownSettings();
+        if (entry.filter(KnownBug::documented).isPresent()) {
+            return !entry.get().replacesRule() && needs.ownSettings();
         }
-        boolean excused = trusted && needs.shrunk() && !needs.ownSettings();
-        return !excused && ClientHarm.of(failure.anomaly()) != ClientHarm.NONE;
+        return !(recognitionExcuses && entry.isPresent()) && ClientHarm.of(failure.anomaly()) != ClientHarm.NONE;
     }
 
     /** Returns what the deployment declares for the first data directory that a run has lost. */
@@ -108,10 +105,7 @@ final class OwnCluster {
         } catch (RunStoreException | MalformedHistoryException e) {
             // The failure counts without these details.
         }
-        String file = target.options()
-                .find(TestKey.COMPOSE)
-                .map(path -> String.valueOf(Path.of(path).getFileName()))
-                .orElse("");
+        String file = target.deploymentFile();
         return losses.stream()
                 .findFirst()
                 .map(loss -> new ReferenceEvidence.NotKept(loss.directory(), loss.reason(), loss.hint(), file))

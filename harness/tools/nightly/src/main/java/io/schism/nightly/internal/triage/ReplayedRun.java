@@ -98,16 +98,23 @@ record ReplayedRun(
         return incomplete.isEmpty() || (unmeasured && !failure.exceedsLimit());
     }
 
-    /** Like {@link #couldShow}, but a rule of Raft must also have been applied, which other settings can prevent. */
-    boolean hasChecked(Failure failure) {
-        return couldShow(failure)
-                && (Harm.of(failure.anomaly()) != Harm.BROKEN_RULE
-                        || directory.flatMap(run -> RunStore.open(run).readChecks()).stream()
-                                .flatMap(checks -> checks.find(ProtocolReport.NAME).stream())
-                                .flatMap(part -> part.details(ProtocolReport.class).stream())
-                                .allMatch(report -> report.cases()
-                                                .getOrDefault(failure.anomaly().id(), 0L)
-                                        > 0));
+    /**
+     * Like {@link #couldShow}, but a rule of Raft must also have been applied, which other settings can prevent. Without
+     * faults, a whole trace in which it was suffices, even if a busy machine has kept the clients waiting.
+     */
+    boolean hasChecked(Failure failure, boolean needsFaults) {
+        Optional<ProtocolReport> trace = directory
+                .filter(_ -> Harm.of(failure.anomaly()) == Harm.BROKEN_RULE)
+                .flatMap(run -> RunStore.open(run).readChecks())
+                .flatMap(checks -> checks.find(ProtocolReport.NAME))
+                .flatMap(part -> part.details(ProtocolReport.class));
+        if (trace.isEmpty()) {
+            return couldShow(failure);
+        }
+        boolean whole =
+                trace.get().notChecked().isEmpty() && trace.get().syncsNotSeen().isEmpty();
+        return trace.get().cases().getOrDefault(failure.anomaly().id(), 0L) > 0
+                && (couldShow(failure) || (whole && !needsFaults));
     }
 
     /** Returns whether it has a matching failure, excused or not. */

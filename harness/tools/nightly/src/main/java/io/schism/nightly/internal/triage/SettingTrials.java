@@ -173,7 +173,7 @@ final class SettingTrials {
             context.progress(label + ": failed with " + symptom.anomaly());
             return Replayer.Finding.FAILED;
         }
-        boolean checked = replay.hasChecked(symptom);
+        boolean checked = replay.hasChecked(symptom, trial.inlinePlan().isPresent());
         context.progress(label + ": "
                 + (checked
                         ? "not repeated"

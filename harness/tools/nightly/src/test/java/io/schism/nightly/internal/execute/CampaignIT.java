@@ -396,18 +396,17 @@ class CampaignIT {
     }
 
     @Test
-    void referenceDefaultsToTheReleaseAndSettingsAreAChange() throws IOException {
-        Files.writeString(matrix, "targets: [{system: ratis}]\nfaults: [kill, pause]");
-        assertThat(fullCampaign(FAKE_SCHISM.formatted("invalid", "invalid"), BUDGET)
-                        .status())
-                .isEqualTo("accepted");
-        assertThat(lines).anyMatch(line -> line.contains("survey of Apache Ratis 3.3.0 (sha256 "));
+    void harmInAnUnchangedReleaseCountsWithOrWithoutSettings() throws IOException {
+        for (String settings : List.of("", ", set: {read: default}")) {
+            lines.clear();
+            Files.writeString(matrix, "targets: [{system: ratis" + settings + "}]\nfaults: [kill, pause]");
 
-        Files.writeString(matrix, "targets: [{system: ratis, set: {read: logged}}]\nfaults: [kill, pause]");
-        assertThat(fullCampaign(FAKE_SCHISM.formatted("invalid", "invalid"), BUDGET)
-                        .reason())
-                .startsWith("undecided");
-        assertThat(lines).anyMatch(line -> line.endsWith("the release that it derives from, without your settings"));
+            assertThat(fullCampaign(FAKE_SCHISM.formatted("invalid", "invalid"), BUDGET)
+                            .verdict())
+                    .isEqualTo(Verdict.INVALID);
+            assertThat(lines)
+                    .anyMatch(line -> line.contains("Apache Ratis 3.3.0 (sha256 ") && line.contains("unchanged; harm"));
+        }
     }
 
     @Test

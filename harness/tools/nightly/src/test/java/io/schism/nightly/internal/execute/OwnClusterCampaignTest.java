@@ -53,9 +53,11 @@ class OwnClusterCampaignTest {
 
     @Test
     void harmFailsTheNightWithoutTrials() {
+        campaign.keepsSettings = true;
+
         assertThat(campaign.run(_ -> List.of(LOST)).status()).isEqualTo("invalid");
         assertThat(campaign.count(Kind.ON_REFERENCE) + campaign.count(Kind.ON_BUILD))
-                .isLessThanOrEqualTo(2);
+                .isZero();
     }
 
     @Test
@@ -135,7 +137,7 @@ class OwnClusterCampaignTest {
         assertThat(report.reason()).isEqualTo("Data loss: acknowledged writes are lost in a power failure. " + NEEDS);
         assertThat(report.assessed().rejected()).hasSize(1);
         assertThat(String.join("\n", report.consoleLines())).contains(NEEDS);
-        for (String file : List.of("summary.md", "summary.json", "junit.xml", "index.html")) {
+        for (String file : List.of("summary.md", "summary.json", "junit.xml", "campaign.html")) {
             assertThat(Files.readString(campaign.directory().path().resolve(file))
                             .replace("\\", "")
                             .replace("&#x3D;", "=")
@@ -304,7 +306,7 @@ class OwnClusterCampaignTest {
     }
 
     private void withUnsafeSettings() {
-        campaign.settings = Map.of("pre-vote", "off", "snapshot-count", "5000", NO_FSYNC, "on");
+        campaign.settings = Map.of("pre-vote", "off", "snapshot-threshold", "5000", NO_FSYNC, "on");
         campaign.keepsSettings = true;
     }
 

@@ -442,7 +442,7 @@ class SurveyTest {
                 diagnosis));
 
         assertThat(report().html())
-                .contains("Documented behavior <code>local-reads", "1 documented behavior of the reference")
+                .contains("Documented behavior <code>local-reads", "but 1 documented behavior")
                 .doesNotContainIgnoringCase("known bug");
     }
 
