@@ -25,7 +25,7 @@ class ExploringCampaignIT {
         Requires.etcd();
         Path matrix = Files.writeString(
                 directory.resolve("nightly.yaml"),
-                "targets: [{system: etcd, nodes: 3, time-limit: 5m, set: {read: serializable}}]");
+                "targets: [{system: etcd, nodes: 3, time-limit: 5m, against: none, set: {read: serializable}}]");
 
         CommandRun shard = CommandRun.of(
                 "nightly",

@@ -470,7 +470,7 @@ class CampaignIT {
         "'durability, bug: ratis-unsafe-flush', 1, mine, VALID",
         "linearizability, 0, mine, VALID",
         "'', 1, mine, VALID",
-        "linearizability, 0, '', UNKNOWN"
+        "linearizability, 0, '', INVALID"
     })
     void onlyTheBugOfARegressionFileOverrulesTheBaselineAndTheReference(
             String expected, int failed, String bug, Verdict verdict) throws IOException {
