@@ -165,6 +165,20 @@ class SeededRatisIT {
         assertThat(bugsBehind(Optional.of(hasty), schedule)).containsOnly("");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"store", "append"})
+    void aStaleLeaderIsKnownLongAfterTheElection(String workload) throws IOException {
+        assertThat(bugsBehind(
+                        Optional.empty(),
+                        "system ratis\ncluster voters=3 workload=" + workload,
+                        "set election-timeout=300ms\nset pre-vote=off",
+                        "write n1\nsettle\nread n1\nsettle",
+                        "cut n1 n2\ncut n1 n3\ncut n2 n1\ncut n3 n1",
+                        "wait n3\ntimeout n2\nquiesce\nwrite n2\nquiesce",
+                        "read-local n3\n".repeat(25) + "read n1"))
+                .containsOnly("ratis-linearizable-reads");
+    }
+
     private static List<String> bugsBehind(Optional<Path> build, String... lines) throws IOException {
         try (EpisodePool pool = new EpisodePool(RATIS, build.map(Path::toString), 1)) {
             return HarmAttribution.of(new RatisProvider(), pool, String.join("\n", lines));

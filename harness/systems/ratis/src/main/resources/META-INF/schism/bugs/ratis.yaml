@@ -12,6 +12,11 @@
   match:
     - anomaly: read-index-confirmed
       evidence: {reportedCommitted: true}
+    # In lock-step, any number of steps can pass between the election and the read.
+    - anomaly: [stale-read, G-single-item-realtime]
+      evidence: {brokenRule: read-index-confirmed, ruleFacts: reportedCommitted}
+    - anomaly: [stale-read, G-single-item-realtime]
+      evidence: {brokenRule: read-index-current, ruleFacts: staleLeader}
     - anomaly: read-index-current
       settings: {read: linearizable}
       evidence: {staleLeader: true}

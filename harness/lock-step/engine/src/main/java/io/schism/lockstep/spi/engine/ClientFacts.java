@@ -6,7 +6,10 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.DetailMap;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,14 +34,17 @@ final class ClientFacts {
     /** For each fact about reads, when and where it held. */
     private final Map<Record, List<Moment>> readFacts = new LinkedHashMap<>();
 
-    private record Moment(String node, long time) {
+    private record Moment(String node, long from, long to) {
         boolean isDuring(Operation call, Operation completion) {
-            return node.equals(call.node()) && call.time() <= time && time < completion.time();
+            return node.equals(call.node()) && call.time() <= to && from < completion.time();
         }
     }
 
     /** The fact that a leader took the read after the request for its removal, which leaves one voter. */
     record RemovedLeader(boolean removedLeaderOfTwo) {}
+
+    /** The fact that the read index of the read has broken a rule, with the facts of that violation. */
+    record BrokenRule(String brokenRule, List<String> ruleFacts) {}
 
     /** The fact that the only voter took the read before it had committed an entry of its term. */
     record SoleVoter(boolean soleVoterNotReady) {}
@@ -51,7 +57,27 @@ final class ClientFacts {
 
     /** Notes a fact about the reads that are open at a node. */
     void noteRead(Record fact, Node node, long time) {
-        readFacts.computeIfAbsent(fact, _ -> new ArrayList<>()).add(new Moment(node.name(), time));
+        readFacts.computeIfAbsent(fact, _ -> new ArrayList<>()).add(new Moment(node.name(), time, time));
+    }
+
+    /** Notes the reads whose read index has broken a rule of Raft. */
+    void noteReadIndexes(ProtocolReport protocol, List<RaftEvent> trace) {
+        for (ProtocolReport.Finding finding : protocol.findings()) {
+            Set<Long> times = finding.occurrences().stream()
+                    .map(ProtocolReport.Occurrence::time)
+                    .collect(Collectors.toSet());
+            for (RaftEvent event : trace) {
+                if (event instanceof RaftEvent.Sent sent
+                        && sent.message().type() == RaftMessage.MessageType.READ_INDEX_RESPONSE
+                        && times.contains(sent.time())) {
+                    // A leader's own read has ended just before, in the same step.
+                    long step = Episode.stepAt(sent.time()) * EpisodeLog.STEP_NANOS;
+                    readFacts
+                            .computeIfAbsent(new BrokenRule(finding.rule(), finding.facts()), _ -> new ArrayList<>())
+                            .add(new Moment(sent.message().to(), step, sent.time()));
+                }
+            }
+        }
     }
 
     /** Adds each fact about reads to the anomalies that only those reads show. */
