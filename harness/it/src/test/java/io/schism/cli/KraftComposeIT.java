@@ -82,7 +82,8 @@ class KraftComposeIT {
                 .contains("UNKNOWN  The current setting fails", "Too few failovers were measured (1)")
                 .containsPattern("1.5 s \\(current\\) +invalid +1 .* 1 of 1")
                 .containsPattern("7 s +unknown +1 .* 0 of 1")
-                .containsPattern("7 s is .*KAFKA_CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS: 7000");
+                .contains("Run again with --budget ")
+                .doesNotContain("KAFKA_CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS");
         assertThat(result.exit()).isEqualTo(2);
     }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param proposed the setting that the cluster has if the advice is followed; its evaluation is the verdict
  * @param stall the longest stall that the decision provides for
  * @param evaluations the evaluation of each setting in the grid
+ * @param openComparison the row that says which measured settings could not be compared
  */
 public record Advice(
         Reason reason,
@@ -21,7 +22,8 @@ public record Advice(
         Forecast proposed,
         Duration stall,
         Grid grid,
-        Map<Timeouts, Evaluation> evaluations) {
+        Map<Timeouts, Evaluation> evaluations,
+        Optional<Requirement> openComparison) {
     /** What the user should do, unless the evaluation of the proposed setting is unknown. */
     public enum Decision {
         KEEP,
@@ -40,6 +42,8 @@ public record Advice(
         TOO_LITTLE_TO_SHORTEN(Decision.KEEP),
         /** A safe setting was faster in the simulation, but not significantly so on a real cluster. */
         GAIN_NOT_CONFIRMED(Decision.KEEP),
+        /** A safe setting was faster in the simulation, and too few real failovers leave the result unknown. */
+        NOT_COMPARED(Decision.KEEP),
         /** The proposed setting tolerates stalls that now trigger elections. */
         FEWER_ELECTIONS(Decision.CHANGE),
         /** The proposed setting fails over much faster, or within the limit. */
@@ -72,6 +76,15 @@ public record Advice(
 
     public Decision decision() {
         return reason.decision;
+    }
+
+    /** Returns the evaluation of the proposed setting, which is unknown while a comparison is open. */
+    public Evaluation result() {
+        return openComparison.map(evaluation(proposed)::with).orElse(evaluation(proposed));
+    }
+
+    Advice withOpenComparison(Requirement row) {
+        return new Advice(reason, current, proposed, stall, grid, evaluations, Optional.of(row));
     }
 
     /** Returns the evaluation of a setting in the grid. */

@@ -124,9 +124,18 @@ public final class Advisor {
         }
         Measurement before = measured.get(current.timeouts());
         Measurement after = measured.get(best.get().timeouts());
-        return before == null || after == null || after.isSignificantlyFasterThan(before)
-                ? advice(Reason.FASTER_FAILOVER, current, best.get(), stall, grid)
-                : advice(Reason.GAIN_NOT_CONFIRMED, current, current, stall, grid);
+        if (before == null || after == null || after.isSignificantlyFasterThan(before)) {
+            return advice(Reason.FASTER_FAILOVER, current, best.get(), stall, grid);
+        }
+        if (before.isComparable() && after.isComparable()) {
+            return advice(Reason.GAIN_NOT_CONFIRMED, current, current, stall, grid);
+        }
+        return advice(Reason.NOT_COMPARED, current, current, stall, grid)
+                .withOpenComparison(Requirement.ofOpenComparison(
+                        conditions.describe(current.timeouts()),
+                        before,
+                        conditions.describe(best.get().timeouts()),
+                        after));
     }
 
     /** Returns whether a setting fails over so much faster than another that it is worth a change. */
@@ -250,7 +259,7 @@ public final class Advisor {
     private Advice advice(Reason reason, Forecast current, Forecast proposed, Duration stall, Grid grid) {
         Map<Timeouts, Evaluation> evaluations =
                 grid.settings().parallelStream().collect(Collectors.toMap(Forecast::timeouts, this::evaluate));
-        return new Advice(reason, current, proposed, stall, grid, evaluations);
+        return new Advice(reason, current, proposed, stall, grid, evaluations, Optional.empty());
     }
 
     /**
@@ -280,6 +289,28 @@ public final class Advisor {
                 .parallel()
                 .map(this::option)
                 .toList();
+    }
+
+    /** Names the next longer timeout that passes in the simulation, if stalls keep a setting from passing. */
+    public Evaluation withLongerTimeout(Evaluation evaluation) {
+        if (!evaluator.needsLongerTimeout(evaluation)) {
+            return evaluation;
+        }
+        Timeouts setting = evaluation.setting();
+        Duration tolerated = simulate(setting).toleratedPause();
+        SearchPreferences any = new SearchPreferences(
+                SearchPreferences.DEFAULT_MARGIN, preferences.objective(), List.of(), preferences.profile());
+        String hint = any.candidates(deployment).stream()
+                .filter(each -> each.election().compareTo(setting.election()) > 0)
+                .sorted(Comparator.comparing(Timeouts::election)
+                        .thenComparing(each -> each.heartbeat().minus(setting.heartbeat()).abs()))
+                .filter(each -> simulate(each).toleratedPause().compareTo(tolerated) > 0
+                        && evaluator.evaluate(each).verdict() == Verdict.VALID)
+                .findFirst()
+                .map(longer -> "Use a longer timeout, such as " + conditions.describe(longer)
+                        + ", which meets every requirement in the simulation.")
+                .orElse("No longer timeout is known to meet every requirement.");
+        return evaluation.withHint(Requirement.ELECTIONS, hint);
     }
 
     /** Simulates the failovers and the pause tolerance of one setting. */

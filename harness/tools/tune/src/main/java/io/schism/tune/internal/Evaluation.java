@@ -34,6 +34,23 @@ public record Evaluation(Timeouts setting, List<Requirement> rows) {
                 .toList();
     }
 
+    /** Returns the verdict on one requirement; valid if it has no row. */
+    Verdict verdictOn(String name) {
+        return rows.stream()
+                .filter(row -> row.name().equals(name))
+                .map(Requirement::verdict)
+                .reduce(Verdict.VALID, Verdict::and);
+    }
+
+    /** Returns a copy with a sentence after the finding of one requirement. */
+    Evaluation withHint(String name, String sentence) {
+        return new Evaluation(
+                setting,
+                rows.stream()
+                        .map(row -> row.name().equals(name) ? row.and(row.verdict(), sentence) : row)
+                        .toList());
+    }
+
     /** Returns a copy with one more row. */
     public Evaluation with(Requirement row) {
         return new Evaluation(

@@ -22,6 +22,9 @@ public final class Evaluator {
     /** The fewest failovers that show that a cluster recovers. A limit on their p90 takes many more. */
     static final int MIN_FAILOVERS = 5;
 
+    /** The fewest failovers that give their p90 an upper bound, and so can meet a limit on it. */
+    private static final int MIN_FAILOVERS_FOR_LIMIT = 51;
+
     private static final String LINEARIZABLE = "linearizable";
     private static final String FAILOVER_TIME = "The p90 failover time";
 
@@ -130,6 +133,30 @@ public final class Evaluator {
         return Forecast.of(conditions, setting, deployment.way(), conditions.sync(), seed);
     }
 
+    /** Returns whether a setting fails on elections, or has no verdict because the stated pause is borderline. */
+    boolean needsLongerTimeout(Evaluation evaluation) {
+        return switch (evaluation.verdictOn(Requirement.ELECTIONS)) {
+            case VALID -> false;
+            case INVALID -> true;
+            case UNKNOWN -> elections.isBorderline(forecast(evaluation.setting()));
+        };
+    }
+
+    /** Returns how many failovers in real time a setting needs for a verdict and a comparison, given those so far. */
+    int failoversNeeded(Measurement measured) {
+        int count = measured.lost().size();
+        boolean onVirtualClock = measured.virtual().isPresent()
+                && (count < Measurement.MIN_REAL_FAILOVERS || !measured.sample().equals(measured));
+        if (onVirtualClock
+                || deployment.limits().failover().isEmpty()
+                || measuredFailover(measured).verdict() == Verdict.INVALID) {
+            return Measurement.MIN_COMPARED;
+        }
+        return count < MIN_FAILOVERS_FOR_LIMIT || measuredFailover(measured).verdict() == Verdict.VALID
+                ? MIN_FAILOVERS_FOR_LIMIT
+                : FailoverTrials.MAX_FAILOVERS;
+    }
+
     /** Returns the trials whose measurement {@link #evaluate} expects. */
     FailoverTrials trials(Timeouts setting) {
         return elections.trials(forecast(setting));
@@ -210,7 +237,7 @@ public final class Evaluator {
                 dependsOnLoad
                         ? "That depends on the load: it is " + format(even.percentile(90)) + " if no follower is behind"
                                 + " when the leader fails, and " + format(uneven.percentile(90)) + " if one is."
-                        : "Too few failovers were measured (" + outages.count() + "); increase --budget.");
+                        : "Too few failovers were measured (" + outages.count() + ").");
     }
 
     private List<Requirement> zoneLosses(Timeouts setting) {

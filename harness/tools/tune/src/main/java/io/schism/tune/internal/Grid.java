@@ -19,7 +19,7 @@ public record Grid(List<Forecast> settings) {
     private static final Duration MIN_HEARTBEAT = Duration.ofMillis(5);
 
     /** Two failover times count as equal if they differ by less than this factor. */
-    private static final double TIE_RATIO = 1.05;
+    static final double TIE_RATIO = 1.05;
 
     public Grid {
         settings = List.copyOf(settings);

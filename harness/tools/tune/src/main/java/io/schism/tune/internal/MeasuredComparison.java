@@ -1,5 +1,12 @@
 package io.schism.tune.internal;
 
+import java.util.stream.Collectors;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToIntFunction;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Map;
+import java.util.HashMap;
+import io.schism.api.system.timeouts.Timeouts;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.Verdict;
 import java.nio.file.Path;
@@ -24,7 +31,7 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
     private static final int CANDIDATES = 2;
 
     /** The result for one setting. */
-    public record Row(TimeoutSetting setting, Measurement measured, Evaluation result) {
+    public record Row(TimeoutSetting setting, Measurement measured, Evaluation result, Pace pace) {
         private Duration median() {
             return measured.outages().median();
         }
@@ -41,24 +48,36 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
      * @param chosen the setting to use; empty unless the verdict is valid
      * @param reason sentences on why
      * @param quoted the findings of the rows that the reason includes
+     * @param drawbacks what stands against each setting that has not been chosen
+     * @param decidedBy the drawback of the setting that came closest to being chosen instead
      */
     public record Outcome(
             Verdict verdict,
             Optional<Advice.Decision> decision,
             Optional<Row> chosen,
             String reason,
-            List<String> quoted) {
+            List<String> quoted,
+            Map<TimeoutSetting, Drawback> drawbacks,
+            Optional<Drawback> decidedBy) {
+        private Outcome(Verdict verdict, Optional<Advice.Decision> decision, Optional<Row> chosen, String reason) {
+            this(verdict, decision, chosen, reason, List.of(), Map.of(), Optional.empty());
+        }
+
         private static Outcome use(Advice.Decision decision, Row chosen, String reason) {
-            return new Outcome(Verdict.VALID, Optional.of(decision), Optional.of(chosen), reason, List.of());
+            return new Outcome(Verdict.VALID, Optional.of(decision), Optional.of(chosen), reason);
         }
 
         /** Returns an outcome without a decision. */
         public static Outcome undecided(Verdict verdict, String reason) {
-            return new Outcome(verdict, Optional.empty(), Optional.empty(), reason, List.of());
+            return new Outcome(verdict, Optional.empty(), Optional.empty(), reason);
         }
 
         private Outcome quoting(String... findings) {
-            return new Outcome(verdict, decision, chosen, reason, List.of(findings));
+            return new Outcome(verdict, decision, chosen, reason, List.of(findings), drawbacks, decidedBy);
+        }
+
+        private Outcome explained(String sentences, Map<TimeoutSetting, Drawback> all, Optional<Drawback> decisive) {
+            return new Outcome(verdict, decision, chosen, (reason + " " + sentences).strip(), quoted, all, decisive);
         }
     }
 
@@ -92,7 +111,7 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
     }
 
     /** Measures failovers of a new cluster. The verdict is unknown if the cluster does not start. */
-    public Row measure(TimeoutSetting setting, Duration budget, Path directory) {
+    public Row measure(TimeoutSetting setting, ComparisonBudget budget, Path directory) {
         TunedDeployment deployment = evaluator.deployment();
         FailoverTrials trials = new FailoverTrials(
                 deployment.conditions().with(setting.values()),
@@ -101,25 +120,43 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                 deployment.mandatoryPause(),
                 Duration.ZERO,
                 evaluator.seed());
+        long began = System.nanoTime();
+        AtomicReference<Pace> pace = new AtomicReference<>(Pace.of(setting.election()));
+        Measurement measured;
         try {
-            return evaluate(setting, trials.measureWhile(directory, budget, soFar -> needsMore(setting, soFar)));
+            measured = trials.measureWhile(directory, budget.left(), soFar -> {
+                pace.set(pace.get().withFailoverAt(Duration.ofNanos(System.nanoTime() - began)));
+                return needsMore(soFar) && budget.allowsMore(pace.get(), evaluate(soFar).verdict() == Verdict.INVALID);
+            });
         } catch (EnvironmentException e) {
-            Optional<String> problem = String.valueOf(e.getMessage()).lines().findFirst();
-            return evaluate(setting, Measurement.none(setting.timeouts(), problem));
+            measured = Measurement.none(
+                    setting.timeouts(), String.valueOf(e.getMessage()).lines().findFirst());
         }
+        return row(setting, measured, pace.get().endedAt(Duration.ofNanos(System.nanoTime() - began)));
     }
 
-    boolean needsMore(TimeoutSetting setting, Measurement soFar) {
-        Evaluation result = evaluate(setting, soFar).result();
+    /** Returns the time for the first of these settings, which share what is left. */
+    public ComparisonBudget budget(Duration left, List<TimeoutSetting> settings) {
+        return new ComparisonBudget(
+                left,
+                settings.stream().map(TimeoutSetting::election).toList(),
+                evaluator.deployment().mandatoryPause());
+    }
+
+    boolean needsMore(Measurement soFar) {
+        Evaluation result = evaluate(soFar);
         boolean limitIsOpen = result.verdict() != Verdict.INVALID
-                && result.rows().stream()
-                        .anyMatch(row -> row.name().equals(Requirement.FAILOVER) && row.verdict() == Verdict.UNKNOWN);
+                && result.verdictOn(Requirement.FAILOVER) == Verdict.UNKNOWN;
         return soFar.lost().size() < (limitIsOpen ? FailoverTrials.MAX_FAILOVERS : ENOUGH_FAILOVERS);
     }
 
-    Row evaluate(TimeoutSetting setting, Measurement measured) {
-        return new Row(
-                setting, measured, evaluator.evaluate(measured.timeouts(), Optional.of(measured), Optional.empty()));
+    /** Evaluates the measurement of a setting. */
+    public Row row(TimeoutSetting setting, Measurement measured, Pace pace) {
+        return new Row(setting, measured, evaluate(measured), pace);
+    }
+
+    private Evaluation evaluate(Measurement measured) {
+        return evaluator.evaluate(measured.timeouts(), Optional.of(measured), Optional.empty());
     }
 
     /**
@@ -136,61 +173,138 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                         "With " + row.setting + ", the run is invalid: "
                                 + row.measured.consistency().reason() + "."))
                 .or(() -> lackOfEffect(rows).map(reason -> Outcome.undecided(Verdict.UNKNOWN, reason)));
-        if (objection.isPresent()) {
-            return objection.get();
-        }
         Row current = rows.get(0);
         List<Row> others = rows.subList(1, rows.size());
-        return switch (current.result.verdict()) {
+        Outcome outcome = objection.orElseGet(() -> switch (current.result.verdict()) {
             case VALID -> keepOrShorten(current, others);
             case INVALID -> replace(current, others);
-            case UNKNOWN ->
-                Outcome.undecided(Verdict.UNKNOWN, noVerdict(current)).quoting(finding(current));
-        };
+            case UNKNOWN -> undecided(noVerdict(current), current, rows).quoting(finding(current));
+        });
+        return explain(outcome, rows);
+    }
+
+    /** Adds what stands against the other settings, and a sentence for each that has a shorter timeout. */
+    private Outcome explain(Outcome outcome, List<Row> rows) {
+        Row current = rows.get(0);
+        Map<TimeoutSetting, Drawback> drawbacks = new HashMap<>();
+        rows.forEach(row -> unmet(row).ifPresent(found -> drawbacks.put(row.setting, found)));
+        if (outcome.chosen.isEmpty()) {
+            return outcome.explained("", drawbacks, unmet(current));
+        }
+        List<Drawback> ofShorter = new ArrayList<>();
+        rows.stream()
+                .filter(row -> row.setting.election().compareTo(outcome.chosen.get().setting.election()) < 0)
+                .sorted(Comparator.comparing((Row row) -> row.setting.election()).reversed())
+                .forEach(row -> drawback(row, current).ifPresent(found -> {
+                    drawbacks.put(row.setting, found);
+                    ofShorter.add(found);
+                }));
+        String sentences = ofShorter.stream()
+                .filter(found -> !found.equals(drawbacks.get(current.setting))) // the reason begins with it
+                .map(Drawback::sentence)
+                .collect(Collectors.joining(" "));
+        return outcome.explained(sentences, drawbacks, ofShorter.stream().findFirst().or(() -> unmet(current)));
     }
 
     private Outcome keepOrShorten(Row current, List<Row> others) {
-        List<Row> faster = passing(others).stream()
-                .filter(row -> Advisor.isMuchFaster(row.median(), current.median()))
-                .toList();
-        List<String> reasons = new ArrayList<>();
-        for (Row row : faster) {
-            Optional<String> obstacle = risk(row).or(() -> obstacleToShortening(current, row));
-            if (obstacle.isEmpty()) {
-                return Outcome.use(Advice.Decision.CHANGE, row, "It meets the requirements, and fails over faster.");
+        Optional<Row> better = passing(others).stream()
+                .filter(row -> drawback(row, current).isEmpty())
+                .findFirst();
+        if (better.isPresent()) {
+            return Outcome.use(Advice.Decision.CHANGE, better.get(), "It meets the requirements, and fails over faster.");
+        }
+        List<Row> all = Stream.concat(Stream.of(current), others.stream()).toList();
+        for (Row row : others) {
+            if (row.result.verdict() == Verdict.INVALID || risk(row).isPresent()) {
+                continue; // no further failover would let it win
             }
-            reasons.add(row.setting + " failed over faster, but " + obstacle.get() + ".");
+            boolean comparable = current.measured.isComparable() && row.measured.isComparable();
+            if (!comparable && row.measured.problem().isEmpty()) {
+                Requirement open = Requirement.ofOpenComparison(
+                        current.setting.toString(), current.measured, row.setting.toString(), row.measured);
+                return undecided(open.finding(), row.measured.isComparable() ? current : row, all);
+            }
+            if (row.result.verdict() == Verdict.UNKNOWN
+                    && (!comparable || Advisor.isMuchFaster(row.median(), current.median()))) {
+                return undecided(noVerdict(row), row, all).quoting(finding(row));
+            }
         }
-        if (reasons.isEmpty()) {
-            reasons.add("No other measured setting meets the requirements and fails over a third faster.");
-        }
-        others.stream()
-                .filter(row -> row.result.verdict() == Verdict.UNKNOWN)
-                .forEach(row -> reasons.add(row.setting + " could not be evaluated."));
-        return Outcome.use(Advice.Decision.KEEP, current, String.join(" ", reasons));
+        return Outcome.use(
+                Advice.Decision.KEEP, current, "It meets the requirements, and no other measured setting is better.");
     }
 
-    /** Returns why a timeout may cause elections in production, although it has passed its trials. */
-    private Optional<String> risk(Row row) {
+    /** Returns an unknown outcome, with the budget that all settings need if the open one ran out of time. */
+    private Outcome undecided(String reason, Row open, List<Row> rows) {
+        if (open.measured.problem().isPresent()
+                || open.measured.lost().size() >= evaluator.failoversNeeded(open.measured)) {
+            return Outcome.undecided(Verdict.UNKNOWN, reason);
+        }
+        ToIntFunction<Row> failovers = row -> evaluator.failoversNeeded(row.measured);
+        Duration needed = rows.stream()
+                .map(row -> row.pace.timeFor(failovers.applyAsInt(row)))
+                .reduce(Duration.ZERO, Duration::plus);
+        // Beyond those of a comparison, a setting gets only the failovers that fit into its share.
+        ToDoubleFunction<Row> weight =
+                row -> Pace.weight(row.setting.election(), evaluator.deployment().mandatoryPause());
+        double total = rows.stream().mapToDouble(weight).sum();
+        for (Row row : rows) {
+            if (failovers.applyAsInt(row) > Measurement.MIN_COMPARED) {
+                long own = row.pace.timeFor(failovers.applyAsInt(row)).toMillis();
+                needed = Grid.max(needed, Duration.ofMillis(Math.round(own * total / weight.applyAsDouble(row))));
+            }
+        }
+        return Outcome.undecided(Verdict.UNKNOWN, reason + " " + Pace.askFor(needed));
+    }
+
+    private static Optional<Drawback> unmet(Row row) {
+        return Drawback.of(row.setting.toString(), row.result);
+    }
+
+    /** Returns why a setting is not chosen, if there is more to it than that another is better still. */
+    private Optional<Drawback> drawback(Row row, Row current) {
+        Optional<Drawback> unmet = unmet(row);
+        if (row.result.verdict() == Verdict.INVALID) {
+            return unmet;
+        }
+        return risk(row)
+                .or(() -> unmet)
+                .or(() -> current.result.verdict() == Verdict.VALID ? lackOfGain(row, current) : Optional.empty());
+    }
+
+    /** Returns why a timeout may cause elections in production, even if it passes its trials. */
+    private Optional<Drawback> risk(Row row) {
         TunedDeployment deployment = evaluator.deployment();
+        String name = row.setting.toString();
         if (!deployment.needsNoAssumption(row.setting.election())) {
-            return Optional.of("it is known to be safe only if you state "
-                    + (deployment.knowsLongestStall()
-                            ? "the round trip with --rtt"
-                            : "the longest stall with --pause"));
+            return Optional.of(Drawback.ofMissingFact(name, deployment));
         }
-        return row.setting.election().compareTo(requiredTimeout()) < 0
-                ? Optional.of("it is too close to the longest stall; see --margin")
-                : Optional.empty();
+        return Optional.of(Drawback.ofMargin(
+                        name,
+                        "it is too close to the longest stall",
+                        requiredTimeout(),
+                        margin,
+                        Timeouts.format(deployment.mandatoryPause())))
+                .filter(_ -> row.setting.election().compareTo(requiredTimeout()) < 0);
     }
 
-    private static Optional<String> obstacleToShortening(Row current, Row faster) {
-        if (faster.spuriousPerFailover() > current.spuriousPerFailover()) {
-            return Optional.of("it had more elections without a fault");
+    private static Optional<Drawback> lackOfGain(Row row, Row current) {
+        String name = row.setting.toString();
+        if (!row.measured.isComparable() || !current.measured.isComparable()) {
+            return Optional.of(new Drawback(
+                    Drawback.Cause.NO_VERDICT,
+                    name,
+                    List.of(Requirement.COMPARISON),
+                    "too few failovers were measured to compare it"));
         }
-        return faster.measured.isSignificantlyFasterThan(current.measured)
-                ? Optional.empty()
-                : Optional.of("not significantly so; increase --budget");
+        if (!Advisor.isMuchFaster(row.median(), current.median())) {
+            return Optional.of(Drawback.ofSmallGain(name));
+        }
+        if (row.spuriousPerFailover() > current.spuriousPerFailover()) {
+            return Optional.of(
+                    new Drawback(Drawback.Cause.INSTABILITY, name, List.of(), "it had more elections without a fault"));
+        }
+        return Optional.of(Drawback.ofInsignificantGain(name))
+                .filter(_ -> !row.measured.isSignificantlyFasterThan(current.measured));
     }
 
     private Outcome replace(Row current, List<Row> others) {
@@ -202,7 +316,7 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
         Optional<Row> best = safe.or(() -> passing.stream().max(Comparator.comparing(row -> row.setting.election())));
         if (best.isPresent()) {
             String caveat = risk(best.get())
-                    .map(risk -> " " + best.get().setting + " is the longest measured timeout that passes, but " + risk
+                    .map(risk -> " " + best.get().setting + " is the longest measured timeout that passes, but " + risk.clause()
                             + ".")
                     .orElse("");
             return Outcome.use(Advice.Decision.CHANGE, best.get(), failure + caveat)
@@ -211,10 +325,13 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
         return others.stream()
                 .filter(row -> row.result.verdict() == Verdict.UNKNOWN)
                 .findFirst()
-                .map(row -> Outcome.undecided(Verdict.UNKNOWN, failure + " " + noVerdict(row))
+                .map(row -> undecided(
+                                failure + " " + noVerdict(row),
+                                row,
+                                Stream.concat(Stream.of(current), others.stream()).toList())
                         .quoting(unmet, finding(row)))
-                .orElseGet(() -> new Outcome(
-                        Verdict.INVALID, Optional.of(Advice.Decision.FIX), Optional.empty(), failure, List.of(unmet)));
+                .orElseGet(() -> new Outcome(Verdict.INVALID, Optional.of(Advice.Decision.FIX), Optional.empty(), failure)
+                        .quoting(unmet));
     }
 
     /** Returns the settings that meet the requirements, the fastest first. */

@@ -35,6 +35,9 @@ public record Measurement(
     /** The fewest failovers in real time against which the virtual ones can be checked. */
     public static final int MIN_REAL_FAILOVERS = 3;
 
+    /** The fewest failovers that give their median a confidence interval, and so allow a comparison. */
+    public static final int MIN_COMPARED = 6;
+
     /** The factor by which real failovers may lie outside the range of the virtual ones. */
     private static final double TOLERANCE = 1.15;
 
@@ -96,6 +99,11 @@ public record Measurement(
     /** Returns whether a failover in real time took clearly longer than any in the {@link #sample}. */
     boolean hasSlowerTailInRealTime() {
         return outages().max().toNanos() > sample().outages().max().toNanos() * TOLERANCE;
+    }
+
+    /** Returns whether the sample is large enough for {@link #isSignificantlyFasterThan} to find a gain. */
+    boolean isComparable() {
+        return sample().lost.size() >= MIN_COMPARED;
     }
 
     /** Returns whether the interval of the median lies wholly below that of a baseline, and the p90 is no higher. */

@@ -156,9 +156,14 @@ final class NeedlessElections {
                 .orElseGet(() -> unlessBorderline(row, setting));
     }
 
+    /** Returns whether the pause that must cause no election is close to, or above, what a setting tolerates. */
+    boolean isBorderline(Forecast setting) {
+        return deployment.mandatoryPause().toNanos() > BORDERLINE * setting.toleratedPause().toNanos();
+    }
+
     private Requirement unlessBorderline(Requirement row, Forecast setting) {
         Duration pause = deployment.mandatoryPause();
-        if (pause.toNanos() <= BORDERLINE * setting.toleratedPause().toNanos()) {
+        if (!isBorderline(setting)) {
             return row;
         }
         ClusterModel idle =
@@ -172,7 +177,7 @@ final class NeedlessElections {
                         Verdict.UNKNOWN,
                         "A leader pause of " + format(pause) + " is borderline: it caused an election in " + elections
                                 + " of " + Formats.count(BORDERLINE_TRIALS, "simulated trial")
-                                + ". Use a longer timeout.");
+                                + ".");
     }
 
     private Requirement predictFromForecast(Forecast setting) {

@@ -17,7 +17,7 @@ public record Recommendation(Evaluation evaluation, Optional<Advice> advice, Lis
     /** Returns advice from the simulator alone. */
     public static Recommendation simulated(Advisor advisor) {
         Advice advice = advisor.advise();
-        return new Recommendation(advice.evaluation(advice.proposed()), Optional.of(advice), List.of());
+        return new Recommendation(advice.result(), Optional.of(advice), List.of());
     }
 
     /** Returns the measurement of the evaluated setting, if it has any failover. */

@@ -21,6 +21,7 @@ public record Requirement(
     public static final String FAILOVER = "failover p90";
     public static final String ELECTIONS = "needless elections";
     public static final String ROLLOUT = "rollout";
+    public static final String COMPARISON = "comparison";
 
     static final String SIMULATED = "simulated";
     static final String CALCULATED = "calculated";
@@ -47,6 +48,20 @@ public record Requirement(
             case UNKNOWN -> subject + " is " + interval + ", so it may exceed the limit of " + most + ".";
         };
         return new Requirement(name, most, format(value), interval.toString(), source, verdict, finding);
+    }
+
+    /** Returns the row for two measured settings of which one has too few failovers for a comparison. */
+    static Requirement ofOpenComparison(String current, Measurement before, String other, Measurement after) {
+        String counts = before.sample().lost().size() + " and " + after.sample().lost().size();
+        return new Requirement(
+                COMPARISON,
+                Measurement.MIN_COMPARED + " failovers each",
+                counts,
+                "",
+                "measured",
+                Verdict.UNKNOWN,
+                current + " and " + other + " could not be compared: they had " + counts + " failovers, and each needs "
+                        + Measurement.MIN_COMPARED + ".");
     }
 
     /** Returns a copy with a further finding, and the worse of the two verdicts. */

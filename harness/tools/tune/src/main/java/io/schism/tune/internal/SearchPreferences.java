@@ -69,11 +69,15 @@ public record SearchPreferences(double margin, Objective objective, List<Timeout
 
     /** Returns the leader stall that a new setting should tolerate, given the longest that it provides for. */
     public Duration required(TunedDeployment deployment, Duration stall) {
+        return Duration.ofNanos(Math.round(basis(deployment, stall).toNanos() * margin));
+    }
+
+    /** Returns the stall that the margin multiplies. */
+    Duration basis(TunedDeployment deployment, Duration stall) {
         // A leader does not report stalls that are shorter than its heartbeat interval.
         Duration unseen = deployment.stalls().observed().isEmpty()
                 ? UNSEEN_STALL
                 : Grid.max(UNSEEN_STALL, deployment.current().heartbeat());
-        return Duration.ofNanos(
-                Math.round(Grid.max(stall, deployment.pause().orElse(unseen)).toNanos() * margin));
+        return Grid.max(stall, deployment.pause().orElse(unseen));
     }
 }

@@ -1,5 +1,7 @@
 package io.schism.tune.internal;
 
+import java.util.stream.Stream;
+import io.schism.checkers.Verdict;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.InputException;
@@ -30,10 +32,12 @@ public final class Tuning {
     /** Without a limit on their p90, more failovers than this would not affect the verdict. */
     private static final int FEW_VIRTUAL_FAILOVERS = 200;
 
-    /** The fewest failovers that give their median a confidence interval. */
-    private static final int REAL_CHECKS = 6;
+    /** The part of the remaining budget for the settings that are known to be measured. A rollout may follow. */
+    private static final double KNOWN_SHARE = 0.8;
 
     private static final Duration MIN_ROLLOUT_TIME = Duration.ofSeconds(10);
+
+    private static final String NO_TIME = "no time was left";
 
     private final Conditions conditions;
     private final Evaluator evaluator;
@@ -45,6 +49,15 @@ public final class Tuning {
     private boolean virtualClock;
     private final Duration budget;
     private final Map<Timeouts, Measurement> measured = new LinkedHashMap<>();
+
+    /** The pace of the latest trials in real time. */
+    private Optional<Pace> pace = Optional.empty();
+
+    /** The fraction of the budget that no measurement has been given. */
+    private double unassigned = 1;
+
+    /** The budget with which each measurement that ran out of time would have had enough failovers. */
+    private Duration neededBudget = Duration.ZERO;
 
     /**
      * Creates a search and starts its time budget.
@@ -81,7 +94,7 @@ public final class Tuning {
                     .measure(way, check.session(), check.pause(), end.remaining());
         });
         return new Recommendation(
-                evaluator.evaluate(setting, Optional.ofNullable(measured.get(setting)), leases),
+                withNeededBudget(evaluator.evaluate(setting, Optional.ofNullable(measured.get(setting)), leases)),
                 Optional.empty(),
                 List.copyOf(measured.values()));
     }
@@ -100,7 +113,7 @@ public final class Tuning {
                 : advice.proposed().timeouts();
         while (!measured.containsKey(next) && evaluator.obstacle(next).isEmpty()) {
             boolean advised = next.equals(advice.proposed().timeouts());
-            measure(advised ? "confirming" : "measuring", next, advised ? 0.8 : 0.4);
+            measure(advised ? "confirming" : "measuring", next, KNOWN_SHARE * (advised ? 1 : shareBeside(next, advice)));
             Optional<Measurement> violation = measured.values().stream()
                     .filter(Measurement::violatesConsistency)
                     .findFirst();
@@ -113,7 +126,7 @@ public final class Tuning {
             advice = advisor.with(measured).advise();
             next = advice.proposed().timeouts();
         }
-        Evaluation evaluation = advice.evaluation(advice.proposed());
+        Evaluation evaluation = withNeededBudget(advice.result());
         return new Recommendation(
                 rollOut(current, advice)
                         .map(run -> evaluation.with(
@@ -121,6 +134,21 @@ public final class Tuning {
                         .orElse(evaluation),
                 Optional.of(advice),
                 List.copyOf(measured.values()));
+    }
+
+    /** Returns the part of the time that a setting gets before the proposed one. A longer timeout needs more. */
+    private double shareBeside(Timeouts setting, Advice advice) {
+        double own = Pace.weight(setting.election(), advice.stall());
+        return own / (own + Pace.weight(advice.proposed().timeouts().election(), advice.stall()));
+    }
+
+    /** Adds the budget that more failovers need to the row that lacks them. */
+    private Evaluation withNeededBudget(Evaluation evaluation) {
+        return Stream.of(Requirement.FAILOVER, Requirement.COMPARISON)
+                .filter(name -> evaluation.verdictOn(name) == Verdict.UNKNOWN && !neededBudget.isZero())
+                .findFirst()
+                .map(name -> evaluation.withHint(name, Pace.askFor(Grid.max(neededBudget, budget))))
+                .orElse(evaluation);
     }
 
     /** Tests the change to the proposed setting, if there is one, the system supports that, and time is left. */
@@ -173,12 +201,26 @@ public final class Tuning {
             progress.accept("continuing without the virtual clock: " + e.getMessage());
         }
         Duration left = time.minusNanos(System.nanoTime() - began);
-        measured.put(timeouts, withVirtual.apply(measureInRealTime(activity, trials, withVirtual, left)));
+        Measurement result = withVirtual.apply(measureInRealTime(activity, trials, withVirtual, left));
+        measured.put(timeouts, result);
+        noteShortfall(result, unassigned * fraction * (virtualClock ? 2 / 3.0 : 1));
+        unassigned *= 1 - fraction;
+    }
+
+    /** Notes the budget that a measurement needs, if it gets this fraction of it for its failovers in real time. */
+    private void noteShortfall(Measurement result, double fraction) {
+        int needed = evaluator.failoversNeeded(result);
+        boolean aborted = result.problem().filter(problem -> !problem.equals(NO_TIME)).isPresent();
+        if (result.lost().size() < needed && !aborted) {
+            Duration time = pace.map(known -> known.timeFor(needed, result.timeouts().election()))
+                    .orElse(budget);
+            neededBudget = Grid.max(neededBudget, Duration.ofMillis(Math.round(time.toMillis() / fraction)));
+        }
     }
 
     /** Returns whether to continue in real time. A few failovers suffice only while the virtual ones count. */
     static boolean needsMore(Measurement soFar) {
-        return soFar.lost().size() < (soFar.sample().equals(soFar) ? FailoverTrials.MAX_FAILOVERS : REAL_CHECKS);
+        return soFar.lost().size() < (soFar.sample().equals(soFar) ? FailoverTrials.MAX_FAILOVERS : Measurement.MIN_COMPARED);
     }
 
     /** Resumes an interrupted measurement. Measures nothing if the budget is almost spent. */
@@ -209,12 +251,16 @@ public final class Tuning {
         }
         if (end.remaining().compareTo(budget.dividedBy(20)) < 0) {
             progress.accept("no time left for " + activity + " " + conditions.describe(timeouts));
-            return Measurement.none(timeouts, Optional.of("no time was left; increase --budget"));
+            return Measurement.none(timeouts, Optional.of(NO_TIME));
         }
         progress.accept(activity + " " + conditions.describe(timeouts) + timeLeftSuffix());
         Measurement before = measurement;
+        long began = System.nanoTime();
         try {
             measurement = measurement.and(trials.measureWhile(directory, time, latest -> {
+                pace = Optional.of(pace.filter(_ -> latest.lost().size() > 1)
+                        .orElse(Pace.of(timeouts.election()))
+                        .withFailoverAt(Duration.ofNanos(System.nanoTime() - began)));
                 Measurement all = withVirtual.apply(before.and(latest));
                 if (all.lost().size() % 10 == 0) {
                     progress.accept("  " + all.lost().size() + " failovers measured" + timeLeftSuffix());

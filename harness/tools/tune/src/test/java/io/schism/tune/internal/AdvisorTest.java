@@ -97,6 +97,24 @@ class AdvisorTest {
         assertThat(advice.reason()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"5, 20", "20, 5", "20, 0"})
+    void isUnknownIfTooFewFailoversWereMeasuredToCompare(int before, int after) {
+        Advisor advisor = advisor(evaluator(ETCD, 100, 0));
+        Timeouts current = ETCD.defaultTimeouts();
+        Timeouts faster = advisor.advise().proposed().timeouts();
+
+        Advice advice = advisor.with(Map.of(
+                        current,
+                        measured(current, IntStream.range(1300, 1300 + before), 0, Verdict.VALID),
+                        faster,
+                        measured(faster, IntStream.range(300, 300 + after), 0, Verdict.VALID)))
+                .advise();
+
+        assertThat(advice.result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(advice.result().findings().get(0)).contains("they had " + before + " and " + after + " failovers");
+    }
+
     @Test
     void fsyncSpikesDoNotStallARatisLeader() {
         Conditions ratis = SampleConditions.of("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);

@@ -1,5 +1,7 @@
 package io.schism.tune.internal;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
@@ -37,7 +39,7 @@ class MeasuredComparisonTest {
         Outcome noRoundTrip = decide(comparison(100, 0), healthy(4000), healthy(500));
 
         assertDecides(noPause, Decision.KEEP, 4000);
-        assertThat(noPause.reason()).contains("2 s failed over faster", "--pause");
+        assertThat(noPause.reason()).contains("2 s would fail over faster", "--pause");
         assertDecides(noRoundTrip, Decision.KEEP, 4000);
         assertThat(noRoundTrip.reason()).contains("--rtt");
     }
@@ -47,15 +49,105 @@ class MeasuredComparisonTest {
         Outcome outcome = decide(comparison(1500, 0), healthy(4000), healthy(2000));
 
         assertDecides(outcome, Decision.KEEP, 4000);
-        assertThat(outcome.reason()).contains("--margin");
+        assertThat(outcome.reason()).contains("2 s would fail over faster, but the margin", "2 times 1.5 s is 3 s");
+        assertThat(outcome.decidedBy()).map(Drawback::cause).contains(Drawback.Cause.MARGIN);
     }
 
     @Test
-    void keepsCurrentTimeoutIfGainIsNotSignificant() {
-        Outcome outcome = decide(comparison(500, 0), healthy(4000), measured(2000, 2000, 5, 0, 0, Verdict.VALID));
+    void keepsCurrentTimeoutIfEnoughFailoversShowNoSignificantGain() {
+        Measurement scattered = SampleDeployments.measured(
+                healthy(2000).timeouts(), IntStream.of(2000, 2001, 2002, 2003, 2004, 4500), 0, Verdict.VALID);
+
+        Outcome outcome = decide(comparison(500, 0), healthy(4000), scattered);
 
         assertDecides(outcome, Decision.KEEP, 4000);
-        assertThat(outcome.reason()).contains("--budget");
+        assertThat(outcome.reason()).contains("not significantly so").doesNotContain("--budget");
+    }
+
+    /** In {@link #decide}, a cycle takes five timeouts, so six of each setting take 3 min before the reserve. */
+    @ParameterizedTest
+    @CsvSource({"5, 12", "12, 5", "12, 1"})
+    void isUnknownAndNamesTheBudgetIfASettingHasTooFewFailoversToCompare(int current, int faster) {
+        Outcome outcome = decide(
+                comparison(500, 0),
+                measured(4000, 4000, current, 0, 0, Verdict.VALID),
+                measured(2000, 2000, faster, 0, 0, Verdict.VALID));
+
+        assertUnknown(outcome, "4 s and 2 s could not be compared: they had " + current + " and " + faster);
+        assertThat(outcome.reason()).endsWith("Run again with --budget 4m.");
+    }
+
+    @Test
+    void isUnknownIfAFasterSettingHasNoVerdict() {
+        Outcome unchecked = decide(comparison(500, 0), healthy(4000), measured(2000, 2000, 12, 0, 0, Verdict.UNKNOWN));
+        Outcome openLimit = decide(comparison(500, 9000), healthy(4000), measured(2000, 2000, 12, 0, 0, Verdict.VALID));
+
+        assertUnknown(unchecked, "No verdict on 2 s");
+        assertThat(unchecked.reason()).doesNotContain("--budget");
+        assertUnknown(openLimit, "Run again with --budget 34m.");
+    }
+
+    @Test
+    void needsNoComparisonWithASettingThatCannotWin() {
+        Measurement few = measured(4000, 4000, 5, 0, 0, Verdict.VALID);
+
+        assertDecides(decide(comparison(500, 0), few, deposed(1000)), Decision.KEEP, 4000);
+        assertDecides(decide(comparison(1500, 0), few, healthy(2000)), Decision.KEEP, 4000);
+    }
+
+    @Test
+    void saysWhyTheChangeBeatsEachShorterTimeout() {
+        Outcome outcome = decide(comparison(700, 0), healthy(4000), healthy(2000), healthy(1000), deposed(300));
+
+        assertDecides(outcome, Decision.CHANGE, 2000);
+        assertThat(outcome.reason())
+                .contains("1 s would fail over faster, but the margin", "300 ms would fail over faster, but it fails on");
+    }
+
+    @Test
+    void givesALongerTimeoutMoreTime() {
+        ComparisonBudget budget = budget(600, 4, 2);
+
+        assertThat(budget.share()).isBetween(Duration.ofSeconds(360), Duration.ofSeconds(400));
+    }
+
+    @Test
+    void exceedsItsShareOnlyForTheFailoversOfAComparison() {
+        ComparisonBudget budget = budget(300, 4, 2);
+
+        assertThat(budget.allowsMore(pace(4, 5, 40), false)).isTrue();
+        assertThat(budget.allowsMore(pace(4, 5, 40), true)).isFalse();
+        assertThat(budget.allowsMore(pace(4, 6, 40), false)).isFalse();
+        assertThat(budget.allowsMore(pace(4, 5, 61), false)).isFalse();
+    }
+
+    @Test
+    void leavesLaterSettingsTheFailoversOfAComparison() {
+        assertThat(budget(600, 4, 2).allowsMore(pace(4, 6, 45), false)).isTrue();
+        assertThat(budget(600, 4, 2).allowsMore(pace(4, 7, 45), false)).isFalse();
+    }
+
+    @Test
+    void doesNotCountTheStartOfTheClusterForEachFailover() {
+        Pace pace = Pace.of(Duration.ofSeconds(1))
+                .withFailoverAt(Duration.ofSeconds(40))
+                .withFailoverAt(Duration.ofSeconds(48))
+                .withFailoverAt(Duration.ofSeconds(60));
+
+        assertThat(pace.timeFor(6)).hasSeconds(90);
+    }
+
+    private static ComparisonBudget budget(int seconds, int next, int later) {
+        return new ComparisonBudget(
+                Duration.ofSeconds(seconds), List.of(Duration.ofSeconds(next), Duration.ofSeconds(later)), Duration.ZERO);
+    }
+
+    private static Pace pace(int election, int failovers, int cycle) {
+        return new Pace(
+                Duration.ofSeconds(election),
+                Duration.ofSeconds((long) failovers * cycle),
+                failovers,
+                Duration.ofSeconds(cycle));
     }
 
     @Test
@@ -70,7 +162,7 @@ class MeasuredComparisonTest {
         Outcome outcome = decide(comparison(5000, 0), deposed(4000), healthy(6000), healthy(10_000), healthy(20_000));
 
         assertDecides(outcome, Decision.CHANGE, 10_000);
-        assertThat(outcome.reason()).contains("The current setting fails", "caused an election");
+        assertThat(outcome.reason()).contains("The current setting fails", "caused an election", "6 s would fail over faster, but the margin");
     }
 
     @Test
@@ -78,7 +170,7 @@ class MeasuredComparisonTest {
         Outcome outcome = decide(comparison(0, 3000), healthy(4000), healthy(1000), healthy(2000));
 
         assertDecides(outcome, Decision.CHANGE, 2000);
-        assertThat(outcome.reason()).contains("safe only if you state the longest stall");
+        assertThat(outcome.reason()).contains("the longest stall is unknown");
     }
 
     @Test
@@ -128,9 +220,9 @@ class MeasuredComparisonTest {
     void measuresLongerOnlyWhileTheLimitOnFailoverIsUndecided() {
         Measurement twelve = measured(4000, 4000, 12, 0, 0, Verdict.VALID);
 
-        assertThat(comparison(500, 0).needsMore(setting(twelve), twelve)).isFalse();
-        assertThat(comparison(500, 9000).needsMore(setting(twelve), twelve)).isTrue();
-        assertThat(comparison(500, 2000).needsMore(setting(twelve), twelve)).isFalse();
+        assertThat(comparison(500, 0).needsMore(twelve)).isFalse();
+        assertThat(comparison(500, 9000).needsMore(twelve)).isTrue();
+        assertThat(comparison(500, 2000).needsMore(twelve)).isFalse();
     }
 
     private static void assertDecides(Outcome outcome, Decision decision, int timeoutMillis) {
@@ -162,7 +254,7 @@ class MeasuredComparisonTest {
 
     private static Outcome decide(MeasuredComparison comparison, Measurement... measurements) {
         List<Row> rows = Stream.of(measurements)
-                .map(measured -> comparison.evaluate(setting(measured), measured))
+                .map(measured -> comparison.row(setting(measured), measured, SampleDeployments.pace(measured)))
                 .toList();
         return comparison.decide(rows);
     }

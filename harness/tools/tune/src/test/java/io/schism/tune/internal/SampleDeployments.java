@@ -66,6 +66,13 @@ public final class SampleDeployments {
                 new Measurement.Consistency(consistency, "read 3 on key 1", 100));
     }
 
+    /** Returns the pace of trials in which each cycle took five election timeouts. */
+    public static Pace pace(Measurement measured) {
+        Duration election = measured.timeouts().election();
+        int failovers = measured.lost().size();
+        return new Pace(election, election.multipliedBy(5L * failovers), failovers, election.multipliedBy(5));
+    }
+
     /** Returns trials with a pause of 500 ms. */
     public static List<InjectedStall> pauses(int trials, int elections) {
         return List.of(new InjectedStall(InjectedStall.Kind.PAUSE, Duration.ofMillis(500), trials, elections));

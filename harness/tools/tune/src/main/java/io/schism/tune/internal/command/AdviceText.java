@@ -1,5 +1,7 @@
 package io.schism.tune.internal.command;
 
+import io.schism.tune.internal.Alternatives;
+import io.schism.tune.internal.Drawback;
 import static io.schism.api.system.timeouts.Timeouts.format;
 import static io.schism.tune.internal.command.ClusterDiagnosis.number;
 
@@ -47,7 +49,14 @@ final class AdviceText {
     /** Whether the current setting is only a guess. */
     private final boolean assumed;
 
-    AdviceText(Advisor advisor, Advice advice, boolean assumed) {
+    private final Alternatives alternatives;
+
+    /** Whether the data supports no verdict on any setting. */
+    private final boolean doubted;
+
+    AdviceText(Advisor advisor, Advice advice, boolean assumed, boolean doubted) {
+        this.doubted = doubted;
+        alternatives = new Alternatives(advisor, advice);
         this.assumed = assumed;
         this.advisor = advisor;
         this.advice = advice;
@@ -59,6 +68,19 @@ final class AdviceText {
     /** Returns the settings to show side by side. */
     List<Advice.Option> options() {
         return compared;
+    }
+
+    /** Returns what stands against a setting. */
+    Optional<Drawback> drawback(Forecast setting) {
+        return doubted ? Optional.empty() : alternatives.drawback(setting);
+    }
+
+    /** Returns why the advice beats a faster setting, if there is one. */
+    Optional<Drawback> decidedBy() {
+        return advice.decision() == Decision.FIX
+                ? drawback(advice.current())
+                : alternatives.decisive(
+                        nearest().stream().map(Advice.Option::forecast).toList());
     }
 
     private Optional<Advice.Option> option(Forecast setting) {
@@ -135,16 +157,6 @@ final class AdviceText {
         return advisor.preferences().required(advisor.evaluator().deployment(), advice.stall());
     }
 
-    /** Asks for the fact that a shorter timeout would depend on. */
-    private String missingFact() {
-        if (advisor.evaluator().deployment().knowsLongestStall()) {
-            return "the round trip is unknown. State it with --rtt.";
-        }
-        return stalls.observed().isEmpty()
-                ? "the longest stall is unknown. State it with --pause."
-                : "the data could have missed stalls. To rule them out, pass a day of logs from every member with --from-logs.";
-    }
-
     private String tradeOff() {
         Forecast current = advice.current();
         Forecast other = advice.proposed();
@@ -206,11 +218,9 @@ final class AdviceText {
         List<String> reasons = new ArrayList<>();
         reasons.add(current.works() ? tolerates + longest : "With " + name(current) + ", elections do not converge.");
         switch (advice.reason()) {
-            case TOLERATES_STALLS ->
-                reasons.add("No setting that tolerates " + format(required()) + " fails over much faster.");
+            case TOLERATES_STALLS, TOO_LITTLE_TO_SHORTEN, GAIN_NOT_CONFIRMED, NOT_COMPARED -> {}
             case RARE_ELECTIONS ->
                 reasons.add("Such a stall can trigger an election; see the row on needless elections.");
-            case TOO_LITTLE_TO_SHORTEN -> reasons.add("A shorter timeout would fail over faster, but " + missingFact());
             case LIMITS_UNMET -> {
                 if (advice.evaluation(current).unmet().contains(Requirement.FAILOVER)) {
                     advice.grid()
@@ -219,8 +229,6 @@ final class AdviceText {
                                     + name(fastest) + ", with a p90 of " + format(fastest.p90()) + "."));
                 }
             }
-            case GAIN_NOT_CONFIRMED ->
-                reasons.add("A shorter timeout was not both safe and significantly faster on the real cluster.");
             case FASTER_FAILOVER ->
                 reasons.add(name(proposed) + " still tolerates " + format(proposed.toleratedPause())
                         + ", and fails over in " + format(proposed.median()) + " instead of "
@@ -267,6 +275,15 @@ final class AdviceText {
                             + " --pause " + advice.stall().plusNanos(999_999).toMillis() + "ms");
                 }
             }
+        }
+        if (advice.decision() != Decision.FIX) {
+            // A current setting that fails has its own sentence.
+            decidedBy()
+                    .filter(found -> !found.setting().equals(name(current)))
+                    .map(Drawback::sentence)
+                    .or(() -> Optional.of("No other simulated setting fails over faster.")
+                            .filter(_ -> advice.decision() == Decision.KEEP))
+                    .ifPresent(reasons::add);
         }
         if (advice.decision() == Decision.CHANGE && proposed.toleratedPause().compareTo(required()) < 0) {
             reasons.add("It lacks the margin: no setting that tolerates " + format(required())
@@ -329,24 +346,27 @@ final class AdviceText {
         return tables;
     }
 
+    /** Returns the settings that fit on one screen. */
+    Table tradeOffs(boolean changes) {
+        return settings(changes, nearest());
+    }
+
     /**
      * Returns the user's own choices, or else three settings: the current one, the proposed one, and their neighbors.
      */
-    Table tradeOffs(boolean changes) {
+    private List<Advice.Option> nearest() {
         List<Advice.Option> all = compared;
         int current = option(advice.current()).map(all::indexOf).orElse(0);
         int proposed = option(advice.proposed()).map(all::indexOf).orElse(0);
-        return settings(
-                changes,
-                IntStream.range(0, all.size())
-                        .boxed()
-                        .sorted(Comparator.comparingInt((Integer i) ->
-                                        i == current || i == proposed ? 0 : 1 + Math.abs(2 * i - current - proposed))
-                                .thenComparing(Comparator.reverseOrder()))
-                        .limit(advisor.preferences().choices().isEmpty() ? 3 : all.size())
-                        .sorted()
-                        .map(all::get)
-                        .toList());
+        return IntStream.range(0, all.size())
+                .boxed()
+                .sorted(Comparator.comparingInt((Integer i) ->
+                                i == current || i == proposed ? 0 : 1 + Math.abs(2 * i - current - proposed))
+                        .thenComparing(Comparator.reverseOrder()))
+                .limit(advisor.preferences().choices().isEmpty() ? 3 : all.size())
+                .sorted()
+                .map(all::get)
+                .toList();
     }
 
     private Table settings(boolean changes, List<Advice.Option> options) {
@@ -377,12 +397,20 @@ final class AdviceText {
                     option.ifCoinciding()
                             .ifPresent(
                                     outlook -> cells.add(estimate(outlook.unavailableSeconds(), AdviceText::seconds)));
-                    cells.add(
-                            option.forecast().equals(advice.current())
-                                    ? (assumed ? "assumed" : "current")
-                                    : changes && option.forecast().equals(advice.proposed()) ? "recommended" : "");
+                    cells.add(remark(option.forecast(), changes));
                     return cells;
                 }));
+    }
+
+    private String remark(Forecast setting, boolean changes) {
+        List<String> remarks = new ArrayList<>();
+        if (setting.equals(advice.current())) {
+            remarks.add(assumed ? "assumed" : "current");
+        } else if (changes && setting.equals(advice.proposed())) {
+            remarks.add("recommended");
+        }
+        drawback(setting).map(Drawback::mark).ifPresent(remarks::add);
+        return String.join("; ", remarks);
     }
 
     private static List<String> row(Forecast forecast, String... labels) {

@@ -39,11 +39,9 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
                         .orElseGet(objection::rulesOutCheck))
                 .findFirst();
         if (decisive.isEmpty()) {
+            Optional<Advice> decided = result.advice().filter(any -> evaluation.verdict() != Verdict.UNKNOWN);
             return new Conclusion(
-                    evaluation,
-                    result.advice().filter(any -> evaluation.verdict() != Verdict.UNKNOWN),
-                    decisive,
-                    false);
+                    decided.isPresent() ? evaluation : advisor.withLongerTimeout(evaluation), decided, decisive, false);
         }
         Evaluation unchanged = result.advice()
                 .map(advice -> advice.evaluation(advice.current()))

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import io.schism.tune.internal.observation.Pauses;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.result.ScopeText;
@@ -71,7 +72,7 @@ record Health(String status, String summary, List<Problem> problems) {
                 .isPresent()) {
             findings.replaceAll(finding -> finding.kind() == Kind.NO_QUORUM ? finding.as(Kind.CUT_OFF) : finding);
         }
-        List<Problem> problems = findings.stream()
+        List<Problem> problems = Pauses.joined(findings).stream()
                 .filter(finding -> finding.count() > 0)
                 .sorted(Comparator.comparing(
                                 (ObservedProblem finding) -> finding.longest().toSeconds())

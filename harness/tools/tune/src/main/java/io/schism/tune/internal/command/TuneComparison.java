@@ -1,5 +1,10 @@
 package io.schism.tune.internal.command;
 
+import io.schism.api.spi.system.ComposeSettings;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.base.spi.thread.Deadline;
+import io.schism.tune.internal.ComparisonBudget;
+import io.schism.tune.internal.Drawback;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.system.TimeoutProperties;
 import io.schism.api.system.timeouts.Timeouts;
@@ -137,13 +142,14 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
             return new TuneComparison(deployment, List.of(), Outcome.undecided(Verdict.UNKNOWN, reason), "");
         }
         String machine = ClusterOptions.machineNote(deployment.conditions());
-        Duration share = budget.dividedBy(settings.size());
+        Deadline end = Deadline.after(budget);
         List<Row> rows = new ArrayList<>();
         try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
             for (TimeoutSetting setting : settings) {
                 Path trials = directory.resolve(Durations.format(setting.election()));
-                progress.println(
-                        setting + ": measuring failovers with a budget of " + Timeouts.format(share) + "; " + trials);
+                ComparisonBudget share =
+                        comparison.budget(end.remaining(), settings.subList(rows.size(), settings.size()));
+                progress.println(setting + ": measuring failovers for about " + Timeouts.format(share.share()) + "; " + trials);
                 progress.flush();
                 Row row = comparison.measure(setting, share, trials);
                 rows.add(row);
@@ -165,15 +171,12 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                 outcome.decision().map(Enum::name).orElse(outcome.verdict().name());
         lines.add("\n" + label + "  " + outcome.decision().map(this::headline).orElse("") + outcome.reason() + "\n");
         boolean changes = outcome.decision().equals(Optional.of(Advice.Decision.CHANGE));
-        outcome.chosen()
-                .filter(any -> changes || properties().isPresent())
-                .ifPresent(row -> lines.add("  " + String.join("\n  ", configuration(row)) + "\n"));
         if (!changes) {
             TuneResults.caveat(result(deployment, rows, outcome)).ifPresent(caveat -> lines.add("  " + caveat + "\n"));
         }
         if (!rows.isEmpty()) {
             lines.add(table().text());
-            if (properties().isPresent()) {
+            if (properties().isPresent() && outcome.decision().isPresent()) {
                 rows.forEach(row -> lines.add(row.setting() + " is " + String.join(", ", configuration(row))));
             }
             for (Row row : rows) {
@@ -185,6 +188,10 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                     + " was simulated.");
             lines.add(machine);
         }
+        outcome.chosen()
+                .filter(any -> changes || properties().isPresent())
+                .ifPresent(row -> lines.add((machine.isEmpty() ? "" : "\n") + destination() + "\n"
+                        + String.join("\n", configuration(row)).indent(2)));
         return String.join("\n", lines);
     }
 
@@ -192,6 +199,17 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
         return deployment.conditions().provider() instanceof TimeoutProperties system
                 ? Optional.of(system)
                 : Optional.empty();
+    }
+
+    /** Says where the lines of the {@link #configuration} go. */
+    private String destination() {
+        return deployment
+                .conditions()
+                .options()
+                .find(TestKey.COMPOSE)
+                .filter(_ -> deployment.conditions().provider() instanceof ComposeSettings)
+                .map(file -> "In " + file + ", for every member")
+                .orElse(properties().isPresent() ? "In the properties of every member" : "Options of schism");
     }
 
     private List<String> configuration(Row row) {
@@ -212,7 +230,7 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
     private Table table() {
         return Table.of(
                 MeasurementText.title(deployment.way()),
-                Stream.of(List.of("timeout", "result"), MeasurementText.COLUMNS, List.of("other elections"))
+                Stream.of(List.of("timeout", "result"), MeasurementText.COLUMNS, List.of("other elections", ""))
                         .flatMap(List::stream)
                         .toList(),
                 rows.stream()
@@ -221,9 +239,13 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                                                 row.setting() + (row.equals(rows.get(0)) ? " (current)" : ""),
                                                 row.result().verdict().id()),
                                         MeasurementText.cells(row.measured()),
-                                        List.of(otherElections(row.measured())))
+                                        List.of(otherElections(row.measured()), drawback(row).map(Drawback::mark).orElse("")))
                                 .flatMap(List::stream)
                                 .toList()));
+    }
+
+    private Optional<Drawback> drawback(Row row) {
+        return Optional.ofNullable(outcome.drawbacks().get(row.setting()));
     }
 
     /** Without roles, not even the elections after a failure are seen. */
@@ -237,6 +259,7 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
     private record Answer(
             Verdict verdict,
             @Nullable String decision,
+            TuneJson.@Nullable Against decidedBy,
             String reason,
             @Nullable Map<String, String> set,
             List<Setting> settings) {}
@@ -245,6 +268,7 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
             double electionTimeoutMs,
             Map<String, String> set,
             Verdict verdict,
+            TuneJson.@Nullable Against drawback,
             List<TuneJson.Row> requirements,
             @JsonUnwrapped TuneJson.Metrics metrics) {}
 
@@ -254,12 +278,14 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                         TuneJson.millis(row.setting().election()),
                         row.setting().values(),
                         row.result().verdict(),
+ TuneJson.of(drawback(row)),
                         row.result().rows().stream().map(TuneJson::of).toList(),
                         TuneJson.metrics(row.measured())))
                 .toList();
         return Json.line(new Answer(
                 outcome.verdict(),
                 outcome.decision().map(TuneJson::id).orElse(null),
+                TuneJson.of(outcome.decidedBy()),
                 outcome.reason(),
                 outcome.chosen().map(row -> row.setting().values()).orElse(null),
                 settings));

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import io.schism.tune.internal.Drawback;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.simulation.StallForecast;
@@ -66,7 +67,10 @@ final class TuneJson {
             @JsonUnwrapped Simulated setting,
             StallForecast.@Nullable Estimate elections,
             StallForecast.@Nullable Estimate unavailableSeconds,
-            @Nullable StallForecast ifCoinciding) {}
+            @Nullable StallForecast ifCoinciding,
+            @Nullable Against drawback) {}
+
+    record Against(String cause, String setting, List<String> requirements, String reason) {}
 
     record Candidate(@JsonUnwrapped Simulated setting, Verdict verdict, List<String> unmet) {}
 
@@ -100,12 +104,18 @@ final class TuneJson {
                 simulated.works());
     }
 
-    static Option of(Advice.Option option) {
+    static @Nullable Against of(Optional<Drawback> drawback) {
+        return drawback.map(found -> new Against(id(found.cause()), found.setting(), found.requirements(), found.clause()))
+                .orElse(null);
+    }
+
+    static Option of(Advice.Option option, Optional<Drawback> drawback) {
         return new Option(
                 of(option.forecast()),
                 option.outlook().map(StallForecast::elections).orElse(null),
                 option.outlook().map(StallForecast::unavailableSeconds).orElse(null),
-                option.ifCoinciding().orElse(null));
+                option.ifCoinciding().orElse(null),
+ of(drawback));
     }
 
     static Metrics metrics(Measurement measured) {

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import io.schism.tune.internal.Drawback;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
@@ -99,7 +100,7 @@ final class TuneReport {
         conclusion = Conclusion.of(result, objections, advisor);
         adviceText = result.advice()
                 .map(advice ->
-                        new AdviceText(advisor, advice, provenance.current().assumed()));
+                        new AdviceText(advisor, advice, provenance.current().assumed(), conclusion.decisive().isPresent()));
         measured = new MeasurementText(deployment, result);
         health = observed.isEmpty() ? Optional.empty() : Optional.of(Health.of(observed));
     }
@@ -374,6 +375,11 @@ final class TuneReport {
         data.put(
                 "decisionReason",
                 conclusion.decided().map(Advice::reason).map(TuneJson::id).orElse(null));
+        data.put(
+                "decidedBy",
+                TuneJson.of(conclusion.decided().isPresent()
+                        ? adviceText.orElseThrow().decidedBy()
+                        : Drawback.of(setting(), conclusion.evaluation())));
         data.put("reason", (headline() + " " + String.join(" ", reasons())).strip());
         Opening opening = opening();
         data.put("title", opening.title());
@@ -413,13 +419,14 @@ final class TuneReport {
     }
 
     private void addSearch(Map<String, @Nullable Object> data, Advice advice) {
+        AdviceText text = adviceText.orElseThrow();
         data.put("pauseMs", TuneJson.millis(advice.stall()));
         data.put("current", TuneJson.of(advice.current()));
         data.put("chosen", verdict() == Verdict.VALID ? TuneJson.of(advice.proposed()) : null);
         data.put("horizonSeconds", deployment.stalls().horizon().toSeconds());
         data.put(
                 "options",
-                adviceText.orElseThrow().options().stream().map(TuneJson::of).toList());
+                text.options().stream().map(each -> TuneJson.of(each, text.drawback(each.forecast()))).toList());
         data.put(
                 "flags",
                 snippets().stream()

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.observation;
 
+import java.util.LinkedHashSet;
 import static io.schism.api.system.timeouts.LogEvent.Symptom.Kind.PEER_REMOVED;
 import static io.schism.tune.internal.observation.Incidents.INCIDENT;
 import static io.schism.tune.internal.observation.LogTimeline.STARTUP;
@@ -173,11 +174,12 @@ final class LogFindings {
         var shared = longStalls.stream()
                 .filter(stall -> 2 * membersStalledAt(stall) > voters)
                 .toList();
-        var fsyncs = timeline.all(Stall.class).filter(stall -> stall.event().kind() == Stall.Kind.FSYNC);
-        var pauses = timeline.all(Stall.class).filter(stall -> stall.event().kind() != Stall.Kind.FSYNC);
-        if (4 * shared.size() > longStalls.size()) { // fewer can coincide by chance
-            found.addAll(count(Kind.SHARED_STALLS, shared.stream(), Entry::member));
-        }
+        // Fewer can coincide by chance.
+        Set<Entry<Stall>> together = new LinkedHashSet<>(4 * shared.size() > longStalls.size() ? shared : List.of());
+        var alone = timeline.all(Stall.class).filter(stall -> !together.contains(stall)).toList();
+        var fsyncs = alone.stream().filter(stall -> stall.event().kind() == Stall.Kind.FSYNC);
+        var pauses = alone.stream().filter(stall -> stall.event().kind() != Stall.Kind.FSYNC);
+        found.addAll(count(Kind.SHARED_STALLS, together.stream(), Entry::member));
         found.addAll(count(Kind.SLOW_DISK, fsyncs, Entry::member));
         found.addAll(count(Kind.PAUSES, pauses, Entry::member));
 

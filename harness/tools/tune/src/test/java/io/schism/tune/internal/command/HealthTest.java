@@ -27,9 +27,10 @@ class HealthTest {
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', textBlock = """
-            logs | shared-storage | 0 | UNHEALTHY & none can take over: cp1 (8 times), cp2 (8 times), cp3 (8 times) & CHANGE & fix the shared disk & 91 s per day as now | faster than waiting & cannot show
+            logs | shared-storage | 0 | UNHEALTHY & none can take over: cp1 (8 times), cp2 (8 times), cp3 (8 times) & CHANGE & fix the shared disk & 91 s per day as now | faster than waiting & cannot show & Slow disk
             logs | follower-without-pre-vote | 2 | UNHEALTHY & deposed a working leader: cp3 (3 times). Enable pre-vote & cp1.log:12 | Include the logs & To collect
             logs | terms-climb-on-an-isolated-member.log | 2 | UNHEALTHY & cp3 campaigned in vain (4 times) & No pre-vote | info level & No setting can be approved: the logs do not
+            logs | six-leader-pauses | 0 | UNHEALTHY  2 problems & cp1 (2 times), cp2 (2 times; 1 unlogged, perhaps isolated), cp3 (unlogged | A leader was paused
             logs | entrypoint-banner | 0 | HEALTHY & KEEP | Not understood
             logs | cluster-info-dump.log | 0 | HEALTHY & KEEP | Not understood
             logs | one-stall-in-a-month | 0 | HEALTHY & (Tolerable) Slow disk, with fsyncs above 1 s: cp1. & KEEP | FIX

@@ -140,11 +140,11 @@ class RecordedClustersTest {
 
     @ParameterizedTest
     @CsvSource({
-        "stalls, pauses silent-leader",
+        "stalls, pauses",
         "harmless, pauses",
         "crashes, crash",
         "rolling, ''",
-        "mix, crash pauses silent-leader flapping-link"
+        "mix, crash pauses flapping-link"
     })
     void namesExactlyTheInjectedProblems(String recording, String problems) throws IOException {
         Health health = Health.of(

@@ -93,16 +93,43 @@ class TuneComparisonTest {
         String text = new TuneComparison(comparison.evaluator().deployment(), rows, comparison.decide(rows), "").text();
 
         assertThat(text)
-                .contains(decision, "\n  " + first + "\n  " + second + "\n", "4 s is session.s=4, beat.ms=400")
+                .endsWith("\n  " + first + "\n  " + second + "\n")
+                .contains(decision, "4 s is session.s=4, beat.ms=400")
                 .doesNotContain("--set");
     }
 
     private static MeasuredComparison.Row healthy(MeasuredComparison comparison, TimeoutSetting setting) {
+        return row(comparison, setting, 12, 0);
+    }
+
+    private static MeasuredComparison.Row row(
+            MeasuredComparison comparison, TimeoutSetting setting, int failovers, int elections) {
         int millis = (int) setting.election().toMillis();
-        Measurement measured =
-                SampleDeployments.measured(setting.timeouts(), IntStream.range(millis, millis + 12), 0, Verdict.VALID);
-        return new MeasuredComparison.Row(
-                setting, measured, SampleDeployments.evaluate(comparison.evaluator(), measured));
+        Measurement measured = SampleDeployments.measured(
+                setting.timeouts(), IntStream.range(millis, millis + failovers), elections, Verdict.VALID);
+        return comparison.row(setting, measured, SampleDeployments.pace(measured));
+    }
+
+    @Test
+    void marksAFailingSettingAndPrintsNothingToPasteWithoutAComparison() {
+        Conditions conditions = SampleProduct.conditions(new ProductWithProperties());
+        MeasuredComparison comparison = new MeasuredComparison(SampleDeployments.evaluator(conditions, 500, 0), 2);
+        List<TimeoutSetting> settings =
+                TuneComparison.settings(comparison, TuneComparison.current(conditions, null), "2s,1s");
+        List<MeasuredComparison.Row> rows = List.of(
+                row(comparison, settings.get(0), 5, 0),
+                healthy(comparison, settings.get(1)),
+                row(comparison, settings.get(2), 12, 3));
+
+        TuneComparison result = new TuneComparison(comparison.evaluator().deployment(), rows, comparison.decide(rows), "");
+
+        assertThat(result.text())
+                .contains("UNKNOWN  4 s and 2 s could not be compared", "--budget 5m")
+                .containsPattern("1 s +invalid .* fails needless elections")
+                .doesNotContain("session.s");
+        assertThat(result.json())
+                .startsWith("{\"verdict\":\"unknown\"")
+                .contains("\"drawback\":{\"cause\":\"requirement\",\"setting\":\"1 s\"");
     }
 
     private static final class ProductWithProperties extends SampleProduct implements TimeoutProperties {
