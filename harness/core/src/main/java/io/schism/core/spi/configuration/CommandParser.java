@@ -34,6 +34,9 @@ final class CommandParser {
 
     private long expanded;
 
+    /** What precedes each assignment that is being read, such as the dash of a list. */
+    private String lead = "";
+
     CommandParser(ConfigurationParser parser, String program) {
         this.parser = parser;
         this.program = program;
@@ -41,6 +44,21 @@ final class CommandParser {
 
     /** Reads variables and commands. Each start of the system becomes a section with the variables so far. */
     void readScript(String text, Section section) {
+        after("", () -> readCommands(text, section));
+    }
+
+    /** Reads assignments that each follow some text in the configuration. */
+    void after(String text, Runnable reading) {
+        String outer = lead;
+        lead = text;
+        try {
+            reading.run();
+        } finally {
+            lead = outer;
+        }
+    }
+
+    private void readCommands(String text, Section section) {
         int conditions = 0;
         boolean afterTest = false;
         List<List<String>> commands = ShellWords.commands(text);
@@ -75,7 +93,9 @@ final class CommandParser {
                 readArguments(words, section);
                 section.declare(earlier, Syntax.UNEXPORTED);
             } else {
-                run(words, section);
+                boolean exports = first.equals("export")
+                        || (needsExport && words.stream().allMatch(word -> word.matches("(?s)\\w+=.*")));
+                after(exports ? "export " : "", () -> run(words, section));
             }
             afterTest = first.matches("\\[\\[?|test");
         }
@@ -117,6 +137,9 @@ final class CommandParser {
         section.replicas = 0; // another start in the same script is the same member
         List<String> launcher = words.subList(0, start.get());
         boolean inContainer = launcher.stream().anyMatch(word -> word.matches("(?:.*/)?(?:docker|podman)"));
+        if (inContainer) {
+            parser.runsOn(Platform.DOCKER);
+        }
         server.image = inContainer ? imageIn(words.subList(0, start.get() + 1)) : section.image;
         server.container = inContainer ? DeployedContainer.UNKNOWN : section.container;
         readArguments(launcher, server);
@@ -147,12 +170,14 @@ final class CommandParser {
                         section,
                         assignment.group(1),
                         expand(assignment.group(2), section),
-                        word.startsWith("-") ? Syntax.FLAG : Syntax.VARIABLE);
+                        word.startsWith("-") ? Syntax.FLAG : Syntax.VARIABLE,
+ Notation.assignment(lead + word.substring(0, assignment.start(1))));
             } else if (flag.matches()) {
                 boolean hasValue = next < words.size()
                         && !words.get(next).matches("(?s)-(?!\\d+$).*")
                         && !MORE_FLAGS.matcher(words.get(next)).matches();
-                parser.add(section, flag.group(1), hasValue ? expand(words.get(next++), section) : "true", Syntax.FLAG);
+                parser.add(section, flag.group(1), hasValue ? expand(words.get(next++), section) : "true", Syntax.FLAG,
+ Notation.assignment(lead + word.substring(0, flag.start(1))));
             } else if (ConfigurationParser.TIMEOUT.matcher(word).find()) {
                 // A variable that is passed on from elsewhere, or a key in an unknown syntax.
                 parser.add(section, word, "$" + word, Syntax.VARIABLE);

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param assumed whether it omits a timeout for which a chart, an installer or an image may have its own default
  * @param members the size of the cluster, if it shows one
  * @param otherKeys the members' other keys and their values
+ * @param form how to write other timeouts into it
  */
 public record Configuration(
         DeploymentProfile deployment,
@@ -25,11 +26,22 @@ public record Configuration(
         boolean stated,
         boolean assumed,
         Optional<Integer> members,
-        Map<String, String> otherKeys) {
+        Map<String, String> otherKeys,
+        Form form) {
+
+    /**
+     * Where and how a configuration is written.
+     *
+     * @param file empty if it is no file
+     * @param spelling empty if no key shows how it would write the timeouts
+     */
+    public record Form(Optional<String> file, Optional<Spelling> spelling, Optional<Platform> platform) {
+        public static final Form UNKNOWN = new Form(Optional.empty(), Optional.empty(), Optional.empty());
+    }
 
     /** Returns a configuration that consists of the timeouts. */
     public static Configuration of(Timeouts timeouts, TimeoutModel system) {
-        return new Configuration(system.deployments().get(0), timeouts, true, false, Optional.empty(), Map.of());
+        return new Configuration(system.deployments().get(0), timeouts, true, false, Optional.empty(), Map.of(), Form.UNKNOWN);
     }
 
     /**
@@ -46,7 +58,28 @@ public record Configuration(
 
     /** Returns a copy with only the timeouts and the size. */
     public Configuration withoutOtherKeys() {
-        return new Configuration(deployment, timeouts, stated, assumed, members, Map.of());
+        return new Configuration(deployment, timeouts, stated, assumed, members, Map.of(), form);
+    }
+
+    /** Returns a copy that knows the file from which it was read. */
+    public Configuration inFile(String file) {
+        return with(new Form(Optional.of(file), form.spelling, form.platform));
+    }
+
+    /**
+     * Returns a copy with the form of the text that the user wrote, if this was read from what a tool made of it. It has
+     * no spelling if that text cannot be parsed.
+     */
+    public Configuration writtenAs(String text, TimeoutModel system) {
+        try {
+            return with(new ConfigurationReader("", text, system, Optional.of(deployment), Optional.empty()).form());
+        } catch (InputException unreadable) {
+            return with(new Form(form.file, Optional.empty(), form.platform));
+        }
+    }
+
+    private Configuration with(Form other) {
+        return new Configuration(deployment, timeouts, stated, assumed, members, otherKeys, other);
     }
 
     /** Returns whether a file sets the timeouts of one of the systems, and can be read in full. */

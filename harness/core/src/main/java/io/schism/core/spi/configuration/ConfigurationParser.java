@@ -138,6 +138,18 @@ final class ConfigurationParser {
         return section;
     }
 
+    /** Notes what starts the members, unless an enclosing part of the text has shown that. */
+    void runsOn(Platform platform) {
+        Section top = sections.getFirst();
+        top.platform = top.platform.or(() -> Optional.of(platform));
+    }
+
+    /** Adds a key whose notation can be copied. */
+    void add(Section section, String key, String value, Syntax syntax, Notation notation) {
+        section.notations.put(key, notation);
+        add(section, key, value, syntax);
+    }
+
     /** Adds a key to a section, along with the flags, variables or file that its value holds. */
     void add(Section section, String key, String value, Syntax syntax) {
         String text = carriesForeignFlags(key) ? "" : value.strip();
@@ -161,6 +173,12 @@ final class ConfigurationParser {
                 int earlier = section.entries.size();
                 read(text.contains("\n") ? value : text, section);
                 syntaxIn(key).ifPresent(carried -> section.declare(earlier, carried));
+                Notation carrier = section.notations.get(key);
+                if (carrier != null && carrier.isArgument() && text.matches("[\\w.-]+=\\S*")) {
+                    // Such as -e KEY=VALUE, where each key needs the flag again.
+                    String flag = carrier.before() + key + (key.length() == 1 ? " " : "=");
+                    section.notations.put(text.replaceFirst("=.*", ""), Notation.assignment(flag));
+                }
                 text = "";
             } catch (InputException prose) {
                 // The text stays a value, and is declined if it mentions a timeout.
@@ -237,6 +255,7 @@ final class ConfigurationParser {
 
     /** Reads systemd units, each with the drop-ins that {@code systemctl cat} prints after it. */
     private void readUnits(String text, Section section) {
+        runsOn(Platform.SYSTEMD);
         String joined = text.replaceAll("(?m)^[ \\t]*[#;].*\\n", "").replaceAll("\\\\[ \\t]*\\n", " ");
         for (String unit : joined.split("(?m)^\\s*\\[Unit]", -1)) {
             readUnit(unit, open(section.name, Kind.KEYS));
@@ -272,7 +291,7 @@ final class ConfigurationParser {
             }
         }
         loaded.forEach(word -> variables.put(word.replaceFirst("(?s)=.*", ""), word));
-        commands.readArguments(List.copyOf(variables.values()), section);
+        commands.after("Environment=", () -> commands.readArguments(List.copyOf(variables.values()), section));
         commands.run(command, section);
         if (files.isEmpty() && (!section.entries.isEmpty() || !command.isEmpty())) {
             // A drop-in amends a unit, and a program that embeds or wraps the system has a configuration of its own.
@@ -298,7 +317,7 @@ final class ConfigurationParser {
             for (String line : text.split("(?<!\\\\)\n", -1)) {
                 Properties property = new Properties();
                 property.load(new StringReader(line));
-                property.forEach((key, value) -> add(section, key.toString(), value.toString(), Syntax.KEY));
+                property.forEach((key, value) -> add(section, key.toString(), value.toString(), Syntax.KEY, Notation.assignment("")));
             }
         } catch (IllegalArgumentException | IOException e) {
             throw new UsageException("is not a valid properties file", e);
@@ -340,7 +359,7 @@ final class ConfigurationParser {
                             section,
                             element.getTextContent().strip(),
                             values.item(value).getTextContent(),
-                            Syntax.KEY);
+                            Syntax.KEY, Notation.XML);
                 }
             } else if (element.hasAttribute("name")) {
                 add(section, element.getAttribute("name"), element.getAttribute("value"), Syntax.KEY);

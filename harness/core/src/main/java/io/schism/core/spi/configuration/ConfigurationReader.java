@@ -70,10 +70,7 @@ final class ConfigurationReader {
         List<Section> members = members();
         List<DeploymentProfile> named = namedDeployments();
         DeploymentProfile deployment = deployment(named, members);
-        DeploymentProfile spelling = entries(members).anyMatch(entry -> isTimeout(entry, deployment))
-                        || entries(members).noneMatch(entry -> isTimeout(entry, plain))
-                ? deployment
-                : plain;
+        DeploymentProfile spelling = ownerOfKeys(members, deployment);
         boolean stated = entries(members).anyMatch(entry -> isTimeout(entry, spelling));
         boolean ofProduct = isOfProduct(named);
         boolean ofServer = members.stream().anyMatch(this::isOfServer)
@@ -122,7 +119,39 @@ final class ConfigurationReader {
                 stated,
                 unknownDefaults && !members.stream().allMatch(member -> setsAll(member, spelling, any -> true)),
                 size(members, deployment),
-                otherKeys);
+                otherKeys,
+                form(members, spelling));
+    }
+
+    /** Returns the deployment whose keys the members use. */
+    private DeploymentProfile ownerOfKeys(List<Section> members, DeploymentProfile deployment) {
+        return entries(members).anyMatch(entry -> isTimeout(entry, deployment))
+                        || entries(members).noneMatch(entry -> isTimeout(entry, plain))
+                ? deployment
+                : plain;
+    }
+
+    /** Returns the form of a text whose values need not be known. */
+    Configuration.Form form() {
+        List<Section> members = members();
+        return form(members, ownerOfKeys(members, deployment(members)));
+    }
+
+    private Configuration.Form form(List<Section> members, DeploymentProfile keys) {
+        // The top of a script or a ConfigMap passes its values on to a server, whose keys are those in force.
+        Section member = members.stream()
+                .filter(each -> each.kind == Kind.SERVER)
+                .findFirst()
+                .orElse(members.getFirst());
+        return new Configuration.Form(
+                Optional.empty(),
+                Spelling.of(
+                        member,
+                        keys,
+                        program,
+                        entry -> isTimeout(entry, keys),
+                        key -> serverKeys.filter(own -> own.identifies(key)).isPresent()),
+                sections.getFirst().platform);
     }
 
     /** A path, in the file or of the file, can also be that of a client or of another part of the product. */

@@ -60,6 +60,9 @@ final class DocumentParser {
     /** Returns the mounts of a container in the Compose file or the pod that is being read. */
     private Function<Map<?, ?>, Optional<Mounts>> volumes = _ -> Optional.empty();
 
+    /** Whether the text that is being read is JSON. */
+    private boolean json;
+
     DocumentParser(ConfigurationParser parser, CommandParser commands, String program) {
         this.parser = parser;
         this.commands = commands;
@@ -67,7 +70,32 @@ final class DocumentParser {
     }
 
     void read(String text, Section section) {
-        List<Object> documents = load(text);
+        boolean outer = json;
+        json = isJson(text);
+        try {
+            readDocuments(load(text), section);
+        } finally {
+            json = outer;
+        }
+    }
+
+    private static boolean isJson(String text) {
+        return text.matches("(?s)[\\s\\[]*+\\{\\s*+\".*");
+    }
+
+    private Notation notationOf(Object value) {
+        if (value instanceof String) {
+            return json ? Notation.QUOTED_JSON : Notation.QUOTED_YAML;
+        }
+        return json ? Notation.JSON : Notation.YAML;
+    }
+
+    /** Reads words that are the items of a list, or else parts of one string. */
+    private void asItems(boolean items, Runnable reading) {
+        commands.after(items && !json ? "- " : "", reading);
+    }
+
+    private void readDocuments(List<Object> documents, Section section) {
         for (int i = 0; i < documents.size(); i++) {
             Optional<Inventory> inventory = Inventory.ofYaml(documents.get(i));
             if (inventory.isPresent()) {
@@ -111,7 +139,7 @@ final class DocumentParser {
 
     private static List<Object> load(String text) {
         try {
-            if (!text.matches("(?s)[\\s\\[]*+\\{\\s*+\".*")) {
+            if (!isJson(text)) {
                 return YamlText.load(text);
             }
             // YAML forbids the tabs that JSON allows.
@@ -135,6 +163,7 @@ final class DocumentParser {
     private void walk(String path, @Nullable Object node, Section section, int replicas) {
         int earlier = section.entries.size();
         if (node instanceof Map<?, ?> map) {
+            platformOf(map).ifPresent(parser::runsOn);
             var outer = volumes;
             volumes = volumesOf(map).orElse(outer);
             try {
@@ -144,28 +173,42 @@ final class DocumentParser {
             }
         } else if (node instanceof List<?> list && isCarrier(path) && areScalars(list)) {
             parser.add(section, lastKey(path), "", Syntax.KEY); // the key can reveal the deployment
-            commands.readFlags(parser.carriesForeignFlags(lastKey(path)) ? List.of() : words(list), section);
+            asItems(true, () -> commands.readFlags(parser.carriesForeignFlags(lastKey(path)) ? List.of() : words(list), section));
         } else if (node instanceof List<?> list
                 && areScalars(list)
                 && list.stream().anyMatch(item -> item.toString().matches("--[\\w.-]+"))) {
-            commands.run(words(list), section); // the value of a flag is the next item
+            asItems(true, () -> commands.run(words(list), section)); // the value of a flag is the next item
         } else if (node instanceof List<?> list) {
             if (lastKey(path).matches("nodes|etcdClusters")) {
                 requireAlike(lastKey(path), list);
             }
             list.forEach(item -> walk(path, item, section, replicas));
         } else if (node != null) {
-            parser.add(section, isCarrier(path) ? lastKey(path) : path, node.toString(), Syntax.KEY);
+            parser.add(section, isCarrier(path) ? lastKey(path) : path, node.toString(), Syntax.KEY, notationOf(node));
         } else if (ConfigurationParser.TIMEOUT.matcher(path).find()) {
             parser.add(section, path, "$" + path, Syntax.KEY); // Compose takes it from the shell
         }
         ConfigurationParser.syntaxIn(lastKey(path)).ifPresent(syntax -> section.declare(earlier, syntax));
     }
 
+    private static boolean isCompose(Map<?, ?> object) {
+        // RKE's file, which lists nodes, has services of another kind.
+        return object.get("services") instanceof Map && !object.containsKey("nodes");
+    }
+
+    private static Optional<Platform> platformOf(Map<?, ?> object) {
+        if (isCompose(object)) {
+            return Optional.of(Platform.COMPOSE);
+        }
+        if (object.get("Config") instanceof Map<?, ?> container && container.containsKey("Image")) {
+            return Optional.of(Platform.DOCKER);
+        }
+        return Optional.of(Platform.KUBERNETES).filter(_ -> object.get("containers") instanceof List);
+    }
+
     /** Returns what reads the mounts of the containers in a Compose file or a Kubernetes object. */
     private static Optional<Function<Map<?, ?>, Optional<Mounts>>> volumesOf(Map<?, ?> object) {
-        // RKE's file, which lists nodes, has services of another kind.
-        if (object.get("services") instanceof Map<?, ?> services && !object.containsKey("nodes")) {
+        if (isCompose(object) && object.get("services") instanceof Map<?, ?> services) {
             ComposeVolumes compose = new ComposeVolumes(object, _ -> false);
             return Optional.of(
                     service -> services.containsValue(service) ? Optional.of(compose.of(service)) : Optional.empty());
@@ -215,7 +258,7 @@ final class DocumentParser {
             parser.add(section, path, "{{ … }}", Syntax.KEY);
         } else if (map.get("name") instanceof String name
                 && (map.containsKey("value") || map.containsKey("valueFrom"))) {
-            parser.add(section, name, Objects.toString(map.get("value"), valueFrom(map)), Syntax.KEY);
+            parser.add(section, name, Objects.toString(map.get("value"), valueFrom(map)), Syntax.KEY, Notation.NAME_AND_VALUE);
         } else if (map.containsKey("op") && map.get("path") instanceof String target) { // a JSON patch
             walk(target.replaceFirst("^/", "").replace('/', '.'), map.get("value"), section, replicas);
         } else if ("ConfigMap".equals(map.get("kind")) && map.get("data") instanceof Map<?, ?> data) {
@@ -257,7 +300,7 @@ final class DocumentParser {
                     text.strip().contains("\n") ? provide(String.valueOf(key)) : variables,
                     String.valueOf(key),
                     text,
-                    Syntax.VARIABLE);
+                    Syntax.VARIABLE, notationOf(text));
         });
     }
 
@@ -303,6 +346,7 @@ final class DocumentParser {
         List<String> command =
                 COMMAND.stream().flatMap(key -> words(map.get(key)).stream()).toList();
         section.launch = repository.isEmpty() ? "" : repository + command;
+        boolean listed = COMMAND.stream().anyMatch(key -> map.get(key) instanceof List);
         boolean own = ownImage || name.matches(program + "[-_]?\\d*");
         if (own && Boolean.FALSE.equals(map.get("enabled"))) {
             section.refer("another cluster, because " + name + " is not enabled", Overrides.EVERYTHING);
@@ -311,12 +355,12 @@ final class DocumentParser {
             // The chart that includes another one can have its own defaults for it.
             section.kind = chart && !(topLevel && ownImage) ? Kind.VALUES : Kind.SERVER;
             section.ofChart = chart && topLevel;
-            commands.readFlags(command, section);
+            asItems(listed, () -> commands.readFlags(command, section));
         } else {
             if (own && command.getLast().matches("\\S*\\.sh")) {
                 section.kind = Kind.SERVER;
             }
-            commands.run(command, section);
+            asItems(listed, () -> commands.run(command, section));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.schism.core.spi.configuration;
 
+import java.util.LinkedHashMap;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.checkers.UsageException;
@@ -72,7 +73,14 @@ final class Section {
     final List<Entry> entries = new ArrayList<>();
 
     final List<Reference> references = new ArrayList<>();
+
+    /** How each key is written, where it stands last. */
+    final Map<String, Notation> notations = new LinkedHashMap<>();
+
     Kind kind;
+
+    /** What starts the members. Only the section of the top level knows it. */
+    Optional<Platform> platform = Optional.empty();
 
     /** The number of processes; 0 if unknown. */
     int replicas;
@@ -165,6 +173,7 @@ final class Section {
     void include(Section other) {
         entries.addAll(other.entries);
         references.addAll(other.references);
+        notations.putAll(other.notations);
         overriding += other.overriding;
     }
 }

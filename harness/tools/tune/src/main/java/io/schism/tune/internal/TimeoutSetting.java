@@ -1,5 +1,9 @@
 package io.schism.tune.internal;
 
+import io.schism.base.spi.text.TextFiles;
+import io.schism.core.spi.configuration.Spelling;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.TimeoutProperties;
@@ -94,9 +98,10 @@ public record TimeoutSetting(Duration election, Map<String, String> values) {
     /** Returns what to paste: the variables for a Compose file, the system's own properties, or else the options. */
     public List<String> configuration(Conditions conditions) {
         if (conditions.options().has(TestKey.COMPOSE) && conditions.provider() instanceof ComposeSettings system) {
-            return system.serverOptions(values).stream()
-                    .map(option -> option.variable() + ": " + option.value())
-                    .toList();
+            Map<String, String> variables = new LinkedHashMap<>();
+            system.serverOptions(values).forEach(option -> variables.put(option.variable(), option.value()));
+            Path file = Path.of(conditions.options().get(TestKey.COMPOSE));
+            return Spelling.ofVariables(variables, TextFiles.read(file), conditions.system());
         }
         return conditions.provider() instanceof TimeoutProperties system
                 ? system.timeoutProperties(values)

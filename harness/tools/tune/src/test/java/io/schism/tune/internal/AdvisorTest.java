@@ -151,6 +151,7 @@ class AdvisorTest {
                 "etcd",
                 "",
                 Optional.empty(),
+                Optional.empty(),
                 members,
                 Optional.empty(),
                 stalls,

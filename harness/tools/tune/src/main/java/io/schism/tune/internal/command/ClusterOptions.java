@@ -147,13 +147,17 @@ final class ClusterOptions {
             Plugins plugins, String name, TimeoutModel model, Optional<DeploymentProfile> known) {
         return configuredBy().map(key -> {
             Path file = Path.of(own.get(key));
-            String text = key.equals(TestKey.COMPOSE)
+            Optional<String> resolved = key.equals(TestKey.COMPOSE)
                             && plugins.environmentForContainers() instanceof ImageStore.Provider compose
-                    ? compose.interpolate(file, own.get(TestKey.COMPOSE_NODES), plugins.system(name))
-                    : TextFiles.read(file);
+                    ? Optional.of(compose.interpolate(file, own.get(TestKey.COMPOSE_NODES), plugins.system(name)))
+                    : Optional.empty();
+            String text = TextFiles.read(file);
             try {
+                Configuration read = Configuration.read(file.toString(), resolved.orElse(text), model, known);
                 // The servers get the other keys from the file itself.
-                return Configuration.read(file.toString(), text, model, known).withoutOtherKeys();
+                return (resolved.isPresent() ? read.writtenAs(text, model) : read)
+                        .inFile(file.toString())
+                        .withoutOtherKeys();
             } catch (InputException e) {
                 throw new UsageException(key.option() + " (" + file + ") " + e.getMessage() + " (see --current)", e);
             }

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import io.schism.core.spi.configuration.Configuration.Form;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
@@ -16,8 +17,13 @@ import java.util.Optional;
  *
  * @param assumed whether they are only a default, from which no change may be advised
  * @param source where they come from, such as {@code as logged}
+ * @param form where and how the user writes them
  */
-record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean assumed, String source) {
+record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean assumed, String source, Form form) {
+    private CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean assumed, String source) {
+        this(timeouts, deployment, assumed, source, Form.UNKNOWN);
+    }
+
     /**
      * Takes the setting from {@code --current}, the logs, a configuration file among them, or the defaults, in that
      * order.
@@ -32,6 +38,26 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
             Optional<DeploymentProfile> known,
             Observations observed,
             TimeoutModel model) {
+        List<CurrentSetting> bundled = bundled(observed, model, known);
+        CurrentSetting found = select(given, origin, known, observed, model, bundled);
+        // A file that omits the timeouts, or repeats the logged ones, still is where a change goes.
+        Form form = given.map(Configuration::form)
+                .filter(own -> !own.equals(Form.UNKNOWN))
+                .or(() -> bundled.stream()
+                        .filter(each -> each.timeouts.equals(found.timeouts))
+                        .map(CurrentSetting::form)
+                        .findFirst())
+                .orElse(Form.UNKNOWN);
+        return new CurrentSetting(found.timeouts, found.deployment, found.assumed, found.source, form);
+    }
+
+    private static CurrentSetting select(
+            Optional<Configuration> given,
+            String origin,
+            Optional<DeploymentProfile> known,
+            Observations observed,
+            TimeoutModel model,
+            List<CurrentSetting> bundled) {
         DeploymentProfile plain = model.deployments().get(0);
         DeploymentProfile deployment =
                 known.or(() -> given.map(Configuration::deployment)).orElse(plain);
@@ -42,7 +68,6 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
         if (logged.isPresent() && logged.get().complete()) {
             return new CurrentSetting(logged.get().timeouts(), deployment, false, "as logged");
         }
-        List<CurrentSetting> bundled = bundled(observed, model, known);
         if (bundled.stream().map(CurrentSetting::timeouts).distinct().count() == 1) {
             return bundled.get(0);
         }
@@ -70,13 +95,13 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
                 stated.timeouts(),
                 deployment,
                 stated.assumed(),
-                "from " + origin + (stated.assumed() ? "; the timeout that it omits was assumed" : ""));
+                "from " + origin + (stated.assumed() ? "; the timeout that it omits was assumed" : ""), stated.form());
     }
 
     /** Returns this setting, which is no longer a guess if the user asks to check the same timeouts. */
     CurrentSetting namedBy(Optional<Timeouts> checked) {
         return assumed && checked.equals(Optional.of(timeouts))
-                ? new CurrentSetting(timeouts, deployment, false, "from --check")
+                ? new CurrentSetting(timeouts, deployment, false, "from --check", form)
                 : this;
     }
 
@@ -91,7 +116,7 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
                     .ifPresent(logs -> logs.others().configurations().forEach((file, text) -> {
                         Configuration read = Configuration.read(file, text, model, known);
                         if (read.stated()) {
-                            found.add(of(read, read.deployment(), file));
+                            found.add(of(read.inFile(file), read.deployment(), file));
                         }
                     }));
         } catch (InputException unusable) {

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import io.schism.core.spi.configuration.Configuration.Form;
 import io.schism.tune.internal.Drawback;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.json.Json;
@@ -44,9 +45,6 @@ final class TuneReport {
 
     private static final String BASIS = "Basis";
 
-    /** Configuration that the user can copy. */
-    record Snippet(String id, String title, String text) {}
-
     /** A titled list of sentences. */
     record Section(String title, List<String> items) {}
 
@@ -56,6 +54,7 @@ final class TuneReport {
      * @param software the name and version of the servers; empty if none ran
      * @param ignored the options and configuration keys that had no effect, by the reason
      * @param remarks sentences on what was assumed, and on the test machine
+     * @param deploymentNamed whether the user asked for the keys of a deployment
      * @param command the command that tunes the same cluster if {@code --pause} is added
      */
     record Provenance(
@@ -63,6 +62,7 @@ final class TuneReport {
             Optional<String> software,
             Map<String, List<String>> ignored,
             List<String> remarks,
+            boolean deploymentNamed,
             String command) {}
 
     private final Recommendation result;
@@ -260,7 +260,7 @@ final class TuneReport {
         List<Section> notes = new ArrayList<>();
         if (!complete && objections.stream().anyMatch(objection -> objection.reach() != Objection.Reach.SETTING)) {
             List<String> commands =
-                    new ArrayList<>(provenance.current().deployment().logCommands());
+                    new ArrayList<>(LogCommands.of(provenance.current(), observed));
             commands.add("schism tune --from-logs logs"
                     + (conditions.timeouts().metrics().isPresent() ? " --from-prometheus URL --since 7d" : ""));
             notes.add(new Section("To collect more data", commands));
@@ -276,22 +276,34 @@ final class TuneReport {
         return changes() ? adviceText.orElseThrow().costs() : List.of();
     }
 
-    /** Returns the ways to configure the recommended setting; empty if nothing is to change. */
+    /** Returns the ways to configure the recommended setting, or one that has passed its check and is not in use. */
     private List<Snippet> snippets() {
-        Timeouts proposed = conclusion.evaluation().setting();
-        return Stream.concat(Stream.of(provenance.current().deployment()), conditions.timeouts().deployments().stream())
-                .distinct()
-                .filter(each -> changes() && each.nearest(proposed).equals(proposed))
-                .map(each -> new Snippet(each.id(), each.title(), withoutOwnKeys(each.configuration(proposed))))
-                .toList();
+        CurrentSetting current = provenance.current();
+        Timeouts setting = conclusion.evaluation().setting();
+        boolean approved = result.advice().isEmpty()
+                && verdict() == Verdict.VALID
+                && !setting.equals(current.timeouts())
+                && !current.form().equals(Form.UNKNOWN);
+        return changes() || approved ? Snippet.of(setting, current, conditions) : List.of();
     }
 
-    /** Omits the keys for which the user has a value, because the servers are tested with that one. */
-    private String withoutOwnKeys(String configuration) {
-        return configuration
-                .lines()
-                .filter(line -> conditions.settings().keySet().stream().noneMatch(key -> line.startsWith(key + "=")))
-                .collect(Collectors.joining("\n"));
+    /** Returns the blocks with which the console ends. The last has the user's own keys, if they are known. */
+    private List<String> linesToPaste() {
+        List<Snippet> all = snippets();
+        Optional<Snippet> own = all.stream().filter(each -> each.id().equals(Snippet.OWN)).findFirst();
+        List<Snippet> others = all.stream().filter(each -> !each.id().equals(Snippet.OWN)).toList();
+        String choices = others.size() > 1
+                ? others.stream().map(Snippet::id).collect(Collectors.joining("|", " (--deployment ", ")"))
+                : "";
+        return Stream.concat(
+                        others.stream()
+                                .limit(1)
+                                .filter(named -> own.isEmpty()
+                                        || (provenance.deploymentNamed()
+                                                && !named.text().equals(own.get().text())))
+                                .map(each -> block(each.title() + choices, List.of(each.text()))),
+                        own.stream().map(each -> block(each.title(), List.of(each.text()))))
+                .toList();
     }
 
     private List<Table> simulatedTables(boolean all) {
@@ -306,6 +318,11 @@ final class TuneReport {
      * @param verbose whether to add the evidence that does not fit on one screen
      */
     String text(boolean verbose) {
+        return text(verbose, Optional.empty());
+    }
+
+    /** Formats the report with the path of its page, if that was written. */
+    String text(boolean verbose, Optional<Path> page) {
         List<String> blocks = new ArrayList<>();
         blocks.add(block(label() + "  " + headline(), reasons()));
         blocks.add(conclusion.table(namedSetting()).text());
@@ -316,12 +333,6 @@ final class TuneReport {
             blocks.add(block("Input", input));
         }
         simulatedTables(verbose).forEach(table -> blocks.add(table.text()));
-        String others = snippets().stream().map(Snippet::id).collect(Collectors.joining("|"));
-        snippets().stream()
-                .findFirst()
-                .ifPresent(snippet -> blocks.add(block(
-                        snippet.title() + (snippets().size() > 1 ? " (--deployment " + others + ")" : ""),
-                        List.of(snippet.text()))));
         if (changes()) {
             blocks.add(block("What it costs", costs()));
         }
@@ -330,6 +341,8 @@ final class TuneReport {
                         || !section.title().equals(BASIS)
                         || provenance.software().isPresent())
                 .forEach(section -> blocks.add(block(section.title(), section.items())));
+        page.ifPresent(file -> blocks.add("page    " + file + "\n"));
+        blocks.addAll(linesToPaste());
         return String.join("\n", blocks);
     }
 
@@ -414,6 +427,14 @@ final class TuneReport {
                 measured.measurements().stream()
                         .map(each -> TuneJson.of(each, conditions))
                         .toList());
+        data.put(
+                "flags",
+                snippets().stream()
+                        .map(each ->
+                                new TreeMap<>(Map.of("format", each.id(), "for", each.title(), "text", each.text())))
+                        .toList());
+        data.put("file", provenance.current().form().file().orElse(null));
+        data.put("logCommands", LogCommands.of(provenance.current(), observed));
         result.advice().ifPresent(advice -> addSearch(data, advice));
         return data;
     }
@@ -427,12 +448,6 @@ final class TuneReport {
         data.put(
                 "options",
                 text.options().stream().map(each -> TuneJson.of(each, text.drawback(each.forecast()))).toList());
-        data.put(
-                "flags",
-                snippets().stream()
-                        .map(each ->
-                                new TreeMap<>(Map.of("format", each.id(), "for", each.title(), "text", each.text())))
-                        .toList());
         data.put("front", advice.grid().paretoFront().stream().map(TuneJson::of).toList());
         data.put(
                 "settings",

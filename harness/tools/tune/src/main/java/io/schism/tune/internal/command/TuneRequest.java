@@ -108,7 +108,7 @@ record TuneRequest(
                 .ifPresent(advice -> assumptions.forEach(
                         each -> each.objectTo(advice, advisor.preferences()).ifPresent(objections::add)));
         TuneReport.Provenance provenance =
-                new TuneReport.Provenance(current, software, ignored(software.isPresent()), remarks, command);
+                new TuneReport.Provenance(current, software, ignored(software.isPresent()), remarks, given.test("--deployment"), command);
         return new Response(new TuneReport(result, advisor, objections, predicted, provenance), directory, unwritable);
     }
 

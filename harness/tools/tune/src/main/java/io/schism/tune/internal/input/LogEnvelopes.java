@@ -1,5 +1,6 @@
 package io.schism.tune.internal.input;
 
+import io.schism.core.spi.configuration.Platform;
 import io.schism.base.InputException;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.InputLimit;
@@ -21,7 +22,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.org.apache.commons.io.input.ProxyReader;
 import shaded.schism.tools.jackson.core.JacksonException;
@@ -49,29 +49,35 @@ public final class LogEnvelopes {
     private static final Pattern LEADING_TIME = Pattern.compile(TIME);
 
     /** The rest of the prefixes that begin with a time. Each has an origin, which may be empty. */
-    private static final List<Pattern> AFTER_TIME = Stream.of(
-                    " (?<origin>)std(?:out|err) [FP] ", // CRI
-                    " (?<origin>\\{(?!\")[^}]*+\\}) ++", // logcli
-                    " (?![A-Z]+ )(?<origin>[\\w.-]++) [\\w./@-]++(?:\\[\\d++\\])?: ", // journalctl, syslog
-                    "(?<origin>)\\s(?=\\{|(?:raft)?\\d{4}[-/])") // kubectl logs --timestamps
-            .map(Pattern::compile)
-            .toList();
+    private static final List<Envelope> AFTER_TIME = List.of(
+            Envelope.of(" (?<origin>)std(?:out|err) [FP] ", Platform.KUBERNETES), // CRI
+            Envelope.of(" (?<origin>\\{(?!\")[^}]*+\\}) ++", null), // logcli
+            // journalctl, syslog
+            Envelope.of(" (?![A-Z]+ )(?<origin>[\\w.-]++) [\\w./@-]++(?:\\[\\d++\\])?: ", Platform.SYSTEMD),
+            Envelope.of("(?<origin>)\\s(?=\\{|(?:raft)?\\d{4}[-/])", null)); // kubectl or docker logs --timestamps
 
     /** The other prefixes. Each has a time and an origin, either of which may be empty. */
-    private static final List<Pattern> PREFIXES = Stream.of(
-                    "(?<time>)\\[pod/(?<origin>[^/]++)/[^\\]]*+\\] ", // kubectl logs --prefix
-                    "(?:\\w{3} " + TIME
-                            + " \\S++|\\d{10}\\.\\d++) (?<origin>\\S++) \\S+: ", // journalctl -o short-full or -unix
-                    "(?<time>\\d{13})(?<origin>)\\t", // Grafana's text export
-                    // talosctl, Docker Compose
-                    "(?<time>)(?<origin>\\p{Alnum}[\\w.:-]{0,252})(?::| ++\\|) (?=\\{|(?:raft)?\\d{4}[-/])",
-                    "(?<time>)(?<origin>\\p{Alpha}[\\w.-]{0,252}[-_]\\d++) ++\\| ", // Docker Compose, before a stack
-                    // trace
-                    // stern: an optional namespace, the pod and the container
+    private static final List<Envelope> PREFIXES = List.of(
+            Envelope.of("(?<time>)\\[pod/(?<origin>[^/]++)/[^\\]]*+\\] ", Platform.KUBERNETES), // kubectl logs --prefix
+            // journalctl -o short-full or -unix
+            Envelope.of("(?:\\w{3} " + TIME + " \\S++|\\d{10}\\.\\d++) (?<origin>\\S++) \\S+: ", Platform.SYSTEMD),
+            Envelope.of("(?<time>\\d{13})(?<origin>)\\t", null), // Grafana's text export
+            Envelope.of("(?<time>)(?<origin>\\p{Alnum}[\\w.:-]{0,252}): (?=\\{|(?:raft)?\\d{4}[-/])", null), // talosctl
+            Envelope.of("(?<time>)(?<origin>\\p{Alnum}[\\w.:-]{0,252}) ++\\| (?=\\{|(?:raft)?\\d{4}[-/])", Platform.COMPOSE),
+            // Before a stack trace.
+            Envelope.of("(?<time>)(?<origin>\\p{Alpha}[\\w.-]{0,252}[-_]\\d++) ++\\| ", Platform.COMPOSE),
+            // stern: an optional namespace, the pod and the container
+            Envelope.of(
                     "(?<time>)(?:[a-z][\\w-]*+ )?(?<origin>[a-z][\\w.-]*+) [a-z][\\w-]*+ "
-                            + "(?=\\{\"level\"|(?:raft)?\\d{4}[-/]\\d\\d[-/]\\d\\d[T ])")
-            .map(Pattern::compile)
-            .toList();
+                            + "(?=\\{\"level\"|(?:raft)?\\d{4}[-/]\\d\\d[-/]\\d\\d[T ])",
+                    Platform.KUBERNETES));
+
+    /** A prefix, and the platform whose tools write it; null if it shows none. */
+    private record Envelope(Pattern pattern, @Nullable Platform platform) {
+        static Envelope of(String regex, @Nullable Platform platform) {
+            return new Envelope(Pattern.compile(regex), platform);
+        }
+    }
 
     private static final Pattern ZAP_RECORD = Pattern.compile("\\{\"level\":\"\\w++\",\"ts\":");
     private static final Pattern DOCUMENT = Pattern.compile("\\s*(?:\\[\\s*\\{|\\{\\s*(?:\\n|\"(?:status|data)\"))");
@@ -86,9 +92,10 @@ public final class LogEnvelopes {
      * @param number its line in the file, or its position in a JSON document, starting at 1
      * @param guessedYear whether the time may be off by whole years
      * @param line the line with its envelopes
+     * @param platform what its outermost telling envelope shows of the cluster
      */
     public record Message(
-            String origin, Optional<Instant> time, String text, long number, boolean guessedYear, String line) {}
+            String origin, Optional<Instant> time, String text, long number, boolean guessedYear, String line, Optional<Platform> platform) {}
 
     private final TimestampParser times = new TimestampParser();
     private final Matcher leadingTime = LEADING_TIME.matcher("");
@@ -102,6 +109,7 @@ public final class LogEnvelopes {
     private List<String> columns = List.of();
     private long number;
     private String raw = "";
+    private @Nullable Platform platform;
 
     private LogEnvelopes(Predicate<String> wanted, Consumer<Message> consumer) {
         this.wanted = wanted;
@@ -227,6 +235,9 @@ public final class LogEnvelopes {
     }
 
     private void unwrap(String origin, String time, String colored, int depth) {
+        if (depth == 0) {
+            platform = null;
+        }
         String text = Texts.withoutColors(colored); // an envelope may have escaped the codes
         // Most lines are zap's own records, which need not be searched for an envelope.
         boolean wrapped = depth < MAX_DEPTH && !zapRecord.reset(text).lookingAt();
@@ -248,6 +259,7 @@ public final class LogEnvelopes {
         }
         Prefix prefix = wrapped ? prefix(text) : null;
         if (prefix != null) {
+            platform = platform == null ? prefix.platform : platform;
             String named = prefix.origin.startsWith("{")
                     ? field(Json.plainMapper().valueToTree(MetricsFile.labels(prefix.origin)), ORIGIN_FIELDS)
                     : prefix.origin;
@@ -261,30 +273,33 @@ public final class LogEnvelopes {
                     text.stripTrailing(),
                     number,
                     times.guessedYear(),
-                    raw));
+                    raw,
+ Optional.ofNullable(platform)));
         }
     }
 
-    private record Prefix(String origin, String time, int end) {}
+    private record Prefix(String origin, String time, int end, @Nullable Platform platform) {}
 
     private @Nullable Prefix prefix(String text) {
         if (leadingTime.reset(text).lookingAt()) {
-            for (Matcher rest : afterTime) {
+            for (int i = 0; i < afterTime.size(); i++) {
+                Matcher rest = afterTime.get(i);
                 if (rest.reset(text).region(leadingTime.end(), text.length()).lookingAt()) {
-                    return new Prefix(rest.group("origin"), leadingTime.group(), rest.end());
+                    return new Prefix(rest.group("origin"), leadingTime.group(), rest.end(), AFTER_TIME.get(i).platform);
                 }
             }
         }
-        for (Matcher prefix : prefixes) {
+        for (int i = 0; i < prefixes.size(); i++) {
+            Matcher prefix = prefixes.get(i);
             if (prefix.reset(text).lookingAt()) {
-                return new Prefix(prefix.group("origin"), Objects.toString(prefix.group("time"), ""), prefix.end());
+                return new Prefix(prefix.group("origin"), Objects.toString(prefix.group("time"), ""), prefix.end(), PREFIXES.get(i).platform);
             }
         }
         return null;
     }
 
-    private static List<Matcher> matchers(List<Pattern> patterns) {
-        return patterns.stream().map(pattern -> pattern.matcher("")).toList();
+    private static List<Matcher> matchers(List<Envelope> envelopes) {
+        return envelopes.stream().map(envelope -> envelope.pattern.matcher("")).toList();
     }
 
     private static List<String> cells(String line) {

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.observation;
 
+import io.schism.core.spi.configuration.Platform;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
  * @param system the name of the system that wrote the logs
  * @param group the Raft group; empty if the logs name none
  * @param deployment the deployment that the logs or their paths name
+ * @param platform what runs the members, if the envelopes of all lines that show one agree
  * @param members the members that the logs cover, sorted by name; never empty
  * @param voters the most recently logged size of the cluster
  * @param stalls slow fsyncs, pauses and late heartbeats, longest first, each listed once even if it was logged in
@@ -42,6 +44,7 @@ public record ClusterLogs(
         String system,
         String group,
         Optional<DeploymentProfile> deployment,
+        Optional<Platform> platform,
         List<Member> members,
         Optional<Integer> voters,
         List<Stall> stalls,

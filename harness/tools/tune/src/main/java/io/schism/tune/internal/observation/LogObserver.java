@@ -1,5 +1,6 @@
 package io.schism.tune.internal.observation;
 
+import io.schism.core.spi.configuration.Platform;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
@@ -62,6 +63,7 @@ final class LogObserver {
                 system,
                 group,
                 deployment(model),
+                platform(),
                 members,
                 timeline.voters(),
                 timeline.stalls(explained),
@@ -102,6 +104,11 @@ final class LogObserver {
                 .flatMap(named -> named.getValue().stream()
                         .limit(named.getKey().isEmpty() ? writers(source).size() : 1)
                         .flatMap(entry -> timeline.setting(named.getKey(), entry.time()).stream()));
+    }
+
+    private Optional<Platform> platform() {
+        List<Platform> shown = sources.stream().flatMap(source -> source.platform.stream()).distinct().toList();
+        return shown.size() == 1 ? Optional.of(shown.getFirst()) : Optional.empty();
     }
 
     /** Returns the deployment that most lines name. */

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.observation;
 
+import io.schism.core.spi.configuration.Platform;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
@@ -77,6 +78,7 @@ final class LogSources {
         final Map<String, Long> linesBySystem = new TreeMap<>();
         final Map<DeploymentProfile, Long> linesByDeployment = new HashMap<>();
         Optional<Period> period = Optional.empty();
+        Optional<Platform> platform = Optional.empty();
         boolean verbose;
 
         Source(Key key, String file) {
@@ -367,6 +369,7 @@ final class LogSources {
         }
         if (reading.system().isPresent()) {
             source.interleaving.add(message, writer);
+            source.platform = source.platform.or(message::platform);
         } else {
             source.interleaving.addOther(message);
         }

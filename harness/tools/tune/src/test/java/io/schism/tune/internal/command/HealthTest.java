@@ -61,7 +61,7 @@ class HealthTest {
                 .doesNotContain(absent.split(" & "));
         assertThat(run.exit()).isEqualTo(exit);
         // The flags and the costs of a change may follow the first screen.
-        assertThat(run.out().lines().takeWhile(line -> !line.startsWith("etcd flags")))
+        assertThat(run.out().lines().takeWhile(line -> !line.startsWith("What it costs")))
                 .hasSizeLessThanOrEqualTo(40);
     }
 

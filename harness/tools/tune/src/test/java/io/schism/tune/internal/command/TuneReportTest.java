@@ -1,5 +1,8 @@
 package io.schism.tune.internal.command;
 
+import java.time.Duration;
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.core.spi.configuration.Configuration;
 import static io.schism.tune.internal.SampleDeployments.ETCD;
 import static io.schism.tune.internal.SampleDeployments.advisor;
 import static io.schism.tune.internal.SampleDeployments.evaluate;
@@ -99,14 +102,39 @@ class TuneReportTest {
         assertThat(report.text(false)).startsWith(verdict.name()).contains(sentence, "not tested");
     }
 
+    @ParameterizedTest
+    @CsvSource({"60, 1300, true", "10, 1300, false", "60, 2500, false"})
+    void aCheckOfAnotherSettingEndsWithTheUsersKeysOnlyIfItPasses(int failovers, int outage, boolean passes) {
+        Timeouts other = new Timeouts(Duration.ofMillis(110), Duration.ofMillis(1100));
+        Measurement trials = measured(other, IntStream.range(outage, outage + failovers), 0, Verdict.VALID);
+        Configuration.Form form = Configuration.read("", "ETCD_ELECTION_TIMEOUT=1000", ETCD.timeouts(), Optional.empty())
+                .inFile("etcd.env")
+                .form();
+
+        TuneReport report = report(
+                new Recommendation(evaluate(EVALUATOR, trials), Optional.empty(), List.of(trials)), EVALUATOR, form);
+
+        assertThat(report.text(false).endsWith("""
+                In etcd.env, for every member
+                  ETCD_HEARTBEAT_INTERVAL=110
+                  ETCD_ELECTION_TIMEOUT=1100
+                  ETCD_PRE_VOTE=true
+                """)).isEqualTo(passes);
+        assertThat(report.page().contains("ETCD_ELECTION_TIMEOUT")).isEqualTo(passes);
+    }
+
     private static TuneReport report(Recommendation result, Evaluator evaluator) {
+        return report(result, evaluator, Configuration.Form.UNKNOWN);
+    }
+
+    private static TuneReport report(Recommendation result, Evaluator evaluator, Configuration.Form form) {
         CurrentSetting current = new CurrentSetting(
-                ETCD.defaultTimeouts(), ETCD.timeouts().deployments().get(0), false, "");
+                ETCD.defaultTimeouts(), ETCD.timeouts().deployments().get(0), false, "", form);
         return new TuneReport(
                 result,
                 advisor(evaluator),
                 List.of(),
                 Optional.empty(),
-                new TuneReport.Provenance(current, Optional.of("etcd 1.2.3"), Map.of(), List.of(), "schism tune"));
+                new TuneReport.Provenance(current, Optional.of("etcd 1.2.3"), Map.of(), List.of(), false, "schism tune"));
     }
 }

@@ -115,7 +115,7 @@ public final class TimeoutArguments {
                                         && system.settingFor(key).isEmpty()))) {
             throw malformed(option, text, system);
         }
-        return found;
+        return file.isPresent() ? found.inFile(text) : found;
     }
 
     /** Returns the content of the file that the text names, or empty if the text itself is a configuration. */
