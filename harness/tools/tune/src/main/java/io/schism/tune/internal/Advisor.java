@@ -1,5 +1,6 @@
 package io.schism.tune.internal;
 
+import java.util.function.Supplier;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -291,7 +292,10 @@ public final class Advisor {
                 .toList();
     }
 
-    /** Names the next longer timeout that passes in the simulation, if stalls keep a setting from passing. */
+    /**
+     * Names the next longer timeout that passes in the simulation, if stalls keep a setting from passing. If none does,
+     * names the next that tolerates the stalls, and what stands against it.
+     */
     public Evaluation withLongerTimeout(Evaluation evaluation) {
         if (!evaluator.needsLongerTimeout(evaluation)) {
             return evaluation;
@@ -300,16 +304,26 @@ public final class Advisor {
         Duration tolerated = simulate(setting).toleratedPause();
         SearchPreferences any = new SearchPreferences(
                 SearchPreferences.DEFAULT_MARGIN, preferences.objective(), List.of(), preferences.profile());
-        String hint = any.candidates(deployment).stream()
+        Supplier<Stream<Evaluation>> tolerant = () -> any.candidates(deployment).stream()
                 .filter(each -> each.election().compareTo(setting.election()) > 0)
                 .sorted(Comparator.comparing(Timeouts::election)
                         .thenComparing(each -> each.heartbeat().minus(setting.heartbeat()).abs()))
-                .filter(each -> simulate(each).toleratedPause().compareTo(tolerated) > 0
-                        && evaluator.evaluate(each).verdict() == Verdict.VALID)
+                .filter(each -> simulate(each).toleratedPause().compareTo(tolerated) > 0)
+                .map(evaluator::evaluate)
+                .filter(each -> each.verdictOn(Requirement.ELECTIONS) == Verdict.VALID);
+        String hint = tolerant.get()
+                .filter(each -> each.verdict() == Verdict.VALID)
                 .findFirst()
-                .map(longer -> "Use a longer timeout, such as " + conditions.describe(longer)
-                        + ", which meets every requirement in the simulation.")
-                .orElse("No longer timeout is known to meet every requirement.");
+                .or(() -> tolerant.get().findFirst())
+                .map(longer -> {
+                    String name = conditions.describe(longer.setting());
+                    return "Use a longer timeout, such as " + name + ", which "
+                            + Drawback.of(name, longer)
+                                    .map(found -> "tolerates the stalls in the simulation; but " + found.clause())
+                                    .orElse("meets every requirement in the simulation")
+                            + ".";
+                })
+                .orElse("No longer timeout is known to tolerate the stalls.");
         return evaluation.withHint(Requirement.ELECTIONS, hint);
     }
 

@@ -51,15 +51,14 @@ class ExplanationTest {
                 .contains(reason);
     }
 
-    @Test
-    void namesALongerTimeoutThatPassesIfThePauseIsBorderline() {
+    @ParameterizedTest
+    @CsvSource({"3s, but it has no verdict on loss of zone", "5s, which meets every requirement"})
+    void namesALongerTimeoutIfThePauseIsBorderline(String limit, String outlook) {
         String[] plan = {"../../../examples/three-regions.yaml", "--pause=870ms", "--try=100ms/1s"};
 
-        CommandRun run = tune(plan);
-
-        assertThat(run.out()).startsWith("UNKNOWN").contains("Use a longer timeout, such as 120 ms/1.2 s,");
-        assertThat(tune(new String[] {plan[0], plan[1]}, "--current=120ms/1200ms", "--try=120ms/1200ms").out())
-                .startsWith("KEEP");
+        assertThat(tune(plan, "--max-outage=" + limit).out())
+                .startsWith("UNKNOWN")
+                .contains("Use a longer timeout, such as 120 ms/1.2 s,", outlook);
     }
 
     @ParameterizedTest
