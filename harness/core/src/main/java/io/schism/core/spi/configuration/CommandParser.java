@@ -171,13 +171,17 @@ final class CommandParser {
                         assignment.group(1),
                         expand(assignment.group(2), section),
                         word.startsWith("-") ? Syntax.FLAG : Syntax.VARIABLE,
- Notation.assignment(lead + word.substring(0, assignment.start(1))));
+                        Notation.assignment(lead + word.substring(0, assignment.start(1))));
             } else if (flag.matches()) {
                 boolean hasValue = next < words.size()
                         && !words.get(next).matches("(?s)-(?!\\d+$).*")
                         && !MORE_FLAGS.matcher(words.get(next)).matches();
-                parser.add(section, flag.group(1), hasValue ? expand(words.get(next++), section) : "true", Syntax.FLAG,
- Notation.assignment(lead + word.substring(0, flag.start(1))));
+                parser.add(
+                        section,
+                        flag.group(1),
+                        hasValue ? expand(words.get(next++), section) : "true",
+                        Syntax.FLAG,
+                        Notation.assignment(lead + word.substring(0, flag.start(1))));
             } else if (ConfigurationParser.TIMEOUT.matcher(word).find()) {
                 // A variable that is passed on from elsewhere, or a key in an unknown syntax.
                 parser.add(section, word, "$" + word, Syntax.VARIABLE);

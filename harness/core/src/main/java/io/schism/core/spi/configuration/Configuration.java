@@ -41,7 +41,8 @@ public record Configuration(
 
     /** Returns a configuration that consists of the timeouts. */
     public static Configuration of(Timeouts timeouts, TimeoutModel system) {
-        return new Configuration(system.deployments().get(0), timeouts, true, false, Optional.empty(), Map.of(), Form.UNKNOWN);
+        return new Configuration(
+                system.deployments().get(0), timeouts, true, false, Optional.empty(), Map.of(), Form.UNKNOWN);
     }
 
     /**

@@ -317,7 +317,8 @@ final class ConfigurationParser {
             for (String line : text.split("(?<!\\\\)\n", -1)) {
                 Properties property = new Properties();
                 property.load(new StringReader(line));
-                property.forEach((key, value) -> add(section, key.toString(), value.toString(), Syntax.KEY, Notation.assignment("")));
+                property.forEach((key, value) ->
+                        add(section, key.toString(), value.toString(), Syntax.KEY, Notation.assignment("")));
             }
         } catch (IllegalArgumentException | IOException e) {
             throw new UsageException("is not a valid properties file", e);
@@ -359,7 +360,8 @@ final class ConfigurationParser {
                             section,
                             element.getTextContent().strip(),
                             values.item(value).getTextContent(),
-                            Syntax.KEY, Notation.XML);
+                            Syntax.KEY,
+                            Notation.XML);
                 }
             } else if (element.hasAttribute("name")) {
                 add(section, element.getAttribute("name"), element.getAttribute("value"), Syntax.KEY);

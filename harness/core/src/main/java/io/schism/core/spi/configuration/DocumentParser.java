@@ -173,7 +173,10 @@ final class DocumentParser {
             }
         } else if (node instanceof List<?> list && isCarrier(path) && areScalars(list)) {
             parser.add(section, lastKey(path), "", Syntax.KEY); // the key can reveal the deployment
-            asItems(true, () -> commands.readFlags(parser.carriesForeignFlags(lastKey(path)) ? List.of() : words(list), section));
+            asItems(
+                    true,
+                    () -> commands.readFlags(
+                            parser.carriesForeignFlags(lastKey(path)) ? List.of() : words(list), section));
         } else if (node instanceof List<?> list
                 && areScalars(list)
                 && list.stream().anyMatch(item -> item.toString().matches("--[\\w.-]+"))) {
@@ -258,7 +261,12 @@ final class DocumentParser {
             parser.add(section, path, "{{ … }}", Syntax.KEY);
         } else if (map.get("name") instanceof String name
                 && (map.containsKey("value") || map.containsKey("valueFrom"))) {
-            parser.add(section, name, Objects.toString(map.get("value"), valueFrom(map)), Syntax.KEY, Notation.NAME_AND_VALUE);
+            parser.add(
+                    section,
+                    name,
+                    Objects.toString(map.get("value"), valueFrom(map)),
+                    Syntax.KEY,
+                    Notation.NAME_AND_VALUE);
         } else if (map.containsKey("op") && map.get("path") instanceof String target) { // a JSON patch
             walk(target.replaceFirst("^/", "").replace('/', '.'), map.get("value"), section, replicas);
         } else if ("ConfigMap".equals(map.get("kind")) && map.get("data") instanceof Map<?, ?> data) {
@@ -300,7 +308,8 @@ final class DocumentParser {
                     text.strip().contains("\n") ? provide(String.valueOf(key)) : variables,
                     String.valueOf(key),
                     text,
-                    Syntax.VARIABLE, notationOf(text));
+                    Syntax.VARIABLE,
+                    notationOf(text));
         });
     }
 

@@ -1,11 +1,11 @@
 package io.schism.core.spi.configuration;
 
-import java.util.LinkedHashMap;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.checkers.UsageException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -55,16 +55,18 @@ public final class Spelling {
         List<Entry> suggested = suggested(deployment, deployment.defaults(), program);
         Map<String, Entry> stated = new LinkedHashMap<>();
         for (Entry wanted : suggested) {
+            Predicate<String> named = lastWords(wanted.key()).map(Pattern::asPredicate).orElse(_ -> false);
             member.entries.stream()
-                    .filter(own -> isTimeout.test(own) == isTimeout.test(wanted))
-                    .filter(own -> lastWords(wanted.key(), own.key()).isPresent())
+                    .filter(own -> named.test(own.key()) && isTimeout.test(own) == isTimeout.test(wanted))
                     .reduce((_, later) -> later)
                     .ifPresent(own -> stated.put(wanted.key(), own));
         }
-        Optional<Map.Entry<String, Entry>> sibling =
-                stated.entrySet().stream().filter(each -> isTimeout.test(each.getValue())).findFirst();
+        Optional<Map.Entry<String, Entry>> sibling = stated.entrySet().stream()
+                .filter(each -> isTimeout.test(each.getValue()))
+                .findFirst();
         Optional<Entry> neighbor = neighbor(member, ofServer)
-                .filter(_ -> suggested.stream().filter(isTimeout).map(Entry::key).allMatch(ofServer));
+                .filter(_ ->
+                        suggested.stream().filter(isTimeout).map(Entry::key).allMatch(ofServer));
         Map<String, Key> keys = new LinkedHashMap<>();
         for (Entry wanted : suggested) {
             Entry own = stated.get(wanted.key());
@@ -158,18 +160,17 @@ public final class Spelling {
                 && ConfigurationParser.TIMEOUT.matcher(model.key()).find()
                 && model.value().matches("[\\d.]+m?s");
         // A server's own file has typed values, so the quotes of a string would make it reject a number.
-        boolean typed = model.syntax() == Syntax.KEY && !ConfigurationParser.TIMEOUT.matcher(model.key()).find();
+        boolean typed = model.syntax() == Syntax.KEY
+                && !ConfigurationParser.TIMEOUT.matcher(model.key()).find();
         return Optional.ofNullable(member.notations.get(model.key()))
                 .map(notation -> typed ? notation.unquoted() : notation)
                 .map(notation -> new Key(last, notation, needsUnit ? "ms" : ""));
     }
 
     /** Matches the last words of a suggested key at the end of the user's; the groups are the words and the separator. */
-    private static Optional<Matcher> lastWords(String suggested, String own) {
+    private static Optional<Pattern> lastWords(String suggested) {
         return words(suggested)
-                .map(words -> Pattern.compile("(?i)(" + words.group(2) + ")([-_.]?)(" + words.group(3) + ")$")
-                        .matcher(own))
-                .filter(Matcher::find);
+                .map(words -> Pattern.compile("(?i)(" + words.group(2) + ")([-_.]?)(" + words.group(3) + ")$"));
     }
 
     private static Optional<Matcher> words(String key) {
@@ -184,7 +185,7 @@ public final class Spelling {
         Optional<String> head = words(ownSuggested).map(words -> words.group(1));
         return words(wanted)
                 .filter(words -> head.equals(Optional.of(words.group(1))))
-                .flatMap(words -> lastWords(ownSuggested, own)
+                .flatMap(words -> lastWords(ownSuggested).map(pattern -> pattern.matcher(own)).filter(Matcher::find)
                         .map(model -> own.substring(0, model.start())
                                 + inCase(words.group(2), model.group(1))
                                 + model.group(2)

@@ -1,6 +1,5 @@
 package io.schism.tune.internal;
 
-import java.util.function.Supplier;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -306,8 +306,10 @@ public final class Advisor {
                 SearchPreferences.DEFAULT_MARGIN, preferences.objective(), List.of(), preferences.profile());
         Supplier<Stream<Evaluation>> tolerant = () -> any.candidates(deployment).stream()
                 .filter(each -> each.election().compareTo(setting.election()) > 0)
+                .filter(each -> evaluator.obstacle(each).isEmpty())
                 .sorted(Comparator.comparing(Timeouts::election)
-                        .thenComparing(each -> each.heartbeat().minus(setting.heartbeat()).abs()))
+                        .thenComparing(each ->
+                                each.heartbeat().minus(setting.heartbeat()).abs()))
                 .filter(each -> simulate(each).toleratedPause().compareTo(tolerated) > 0)
                 .map(evaluator::evaluate)
                 .filter(each -> each.verdictOn(Requirement.ELECTIONS) == Verdict.VALID);

@@ -54,9 +54,11 @@ public record Alternatives(Advisor advisor, Advice advice) {
         TunedDeployment deployment = advisor.evaluator().deployment();
         Duration required = advisor.preferences().required(deployment, advice.stall());
         if (advice.reason() == Reason.GAIN_NOT_CONFIRMED) {
-            return faster.filter(each -> deployment.needsNoAssumption(each.timeouts().election()))
+            return faster.filter(
+                            each -> deployment.needsNoAssumption(each.timeouts().election()))
                     .best(required)
-                    .map(rival -> Drawback.ofInsignificantGain(deployment.conditions().describe(rival.timeouts())));
+                    .map(rival ->
+                            Drawback.ofInsignificantGain(deployment.conditions().describe(rival.timeouts())));
         }
         return faster
                 .prefer(each -> each.toleratedPause().compareTo(required) >= 0)
@@ -72,6 +74,7 @@ public record Alternatives(Advisor advisor, Advice advice) {
         Forecast proposed = advice.proposed();
         return setting.works()
                 && setting.timeouts().election().compareTo(proposed.timeouts().election()) < 0
-                && setting.median().toNanos() * Grid.TIE_RATIO < proposed.median().toNanos();
+                && setting.median().toNanos() * Grid.TIE_RATIO
+                        < proposed.median().toNanos();
     }
 }

@@ -20,7 +20,8 @@ public record ComparisonBudget(Duration left, List<Duration> elections, Duration
 
     /** Returns the part of the budget for the next setting, unless it or a later one needs more. */
     public Duration share() {
-        double total = elections.stream().mapToDouble(each -> Pace.weight(each, stall)).sum();
+        double total =
+                elections.stream().mapToDouble(each -> Pace.weight(each, stall)).sum();
         return Duration.ofMillis(Math.round(left.toMillis() * Pace.weight(elections.getFirst(), stall) / total));
     }
 

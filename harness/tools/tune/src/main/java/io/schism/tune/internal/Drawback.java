@@ -42,7 +42,8 @@ public record Drawback(Cause cause, String setting, List<String> requirements, S
         return switch (verdict) {
             case VALID -> Optional.empty();
             case INVALID -> Optional.of(new Drawback(Cause.REQUIREMENT, setting, names, "it fails on " + listed));
-            case UNKNOWN -> Optional.of(new Drawback(Cause.NO_VERDICT, setting, names, "it has no verdict on " + listed));
+            case UNKNOWN ->
+                Optional.of(new Drawback(Cause.NO_VERDICT, setting, names, "it has no verdict on " + listed));
         };
     }
 

@@ -1,20 +1,19 @@
 package io.schism.tune.internal;
 
-import java.util.stream.Collectors;
-import java.util.function.ToDoubleFunction;
-import java.util.function.ToIntFunction;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Map;
-import java.util.HashMap;
-import io.schism.api.system.timeouts.Timeouts;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -121,18 +120,19 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                 Duration.ZERO,
                 evaluator.seed());
         long began = System.nanoTime();
-        AtomicReference<Pace> pace = new AtomicReference<>(Pace.of(setting.election()));
+        List<Pace> paces = new ArrayList<>(List.of(Pace.of(setting.election())));
         Measurement measured;
         try {
             measured = trials.measureWhile(directory, budget.left(), soFar -> {
-                pace.set(pace.get().withFailoverAt(Duration.ofNanos(System.nanoTime() - began)));
-                return needsMore(soFar) && budget.allowsMore(pace.get(), evaluate(soFar).verdict() == Verdict.INVALID);
+                paces.add(paces.getLast().withFailoverAt(Duration.ofNanos(System.nanoTime() - began)));
+                return needsMore(soFar)
+                        && budget.allowsMore(paces.getLast(), evaluate(soFar).verdict() == Verdict.INVALID);
             });
         } catch (EnvironmentException e) {
             measured = Measurement.none(
                     setting.timeouts(), String.valueOf(e.getMessage()).lines().findFirst());
         }
-        return row(setting, measured, pace.get().endedAt(Duration.ofNanos(System.nanoTime() - began)));
+        return row(setting, measured, paces.getLast().endedAt(Duration.ofNanos(System.nanoTime() - began)));
     }
 
     /** Returns the time for the first of these settings, which share what is left. */
@@ -145,8 +145,8 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
 
     boolean needsMore(Measurement soFar) {
         Evaluation result = evaluate(soFar);
-        boolean limitIsOpen = result.verdict() != Verdict.INVALID
-                && result.verdictOn(Requirement.FAILOVER) == Verdict.UNKNOWN;
+        boolean limitIsOpen =
+                result.verdict() != Verdict.INVALID && result.verdictOn(Requirement.FAILOVER) == Verdict.UNKNOWN;
         return soFar.lost().size() < (limitIsOpen ? FailoverTrials.MAX_FAILOVERS : ENOUGH_FAILOVERS);
     }
 
@@ -193,8 +193,12 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
         }
         List<Drawback> ofShorter = new ArrayList<>();
         rows.stream()
-                .filter(row -> row.setting.election().compareTo(outcome.chosen.get().setting.election()) < 0)
-                .sorted(Comparator.comparing((Row row) -> row.setting.election()).reversed())
+                .filter(row -> row.setting
+                                .election()
+                                .compareTo(outcome.chosen.get().setting.election())
+                        < 0)
+                .sorted(Comparator.comparing((Row row) -> row.setting.election())
+                        .reversed())
                 .forEach(row -> drawback(row, current).ifPresent(found -> {
                     drawbacks.put(row.setting, found);
                     ofShorter.add(found);
@@ -203,7 +207,8 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                 .filter(found -> !found.equals(drawbacks.get(current.setting))) // the reason begins with it
                 .map(Drawback::sentence)
                 .collect(Collectors.joining(" "));
-        return outcome.explained(sentences, drawbacks, ofShorter.stream().findFirst().or(() -> unmet(current)));
+        return outcome.explained(
+                sentences, drawbacks, ofShorter.stream().findFirst().or(() -> unmet(current)));
     }
 
     private Outcome keepOrShorten(Row current, List<Row> others) {
@@ -211,7 +216,8 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                 .filter(row -> drawback(row, current).isEmpty())
                 .findFirst();
         if (better.isPresent()) {
-            return Outcome.use(Advice.Decision.CHANGE, better.get(), "It meets the requirements, and fails over faster.");
+            return Outcome.use(
+                    Advice.Decision.CHANGE, better.get(), "It meets the requirements, and fails over faster.");
         }
         List<Row> all = Stream.concat(Stream.of(current), others.stream()).toList();
         for (Row row : others) {
@@ -244,8 +250,8 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                 .map(row -> row.pace.timeFor(failovers.applyAsInt(row)))
                 .reduce(Duration.ZERO, Duration::plus);
         // Beyond those of a comparison, a setting gets only the failovers that fit into its share.
-        ToDoubleFunction<Row> weight =
-                row -> Pace.weight(row.setting.election(), evaluator.deployment().mandatoryPause());
+        ToDoubleFunction<Row> weight = row ->
+                Pace.weight(row.setting.election(), evaluator.deployment().mandatoryPause());
         double total = rows.stream().mapToDouble(weight).sum();
         for (Row row : rows) {
             if (failovers.applyAsInt(row) > Measurement.MIN_COMPARED) {
@@ -316,8 +322,8 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
         Optional<Row> best = safe.or(() -> passing.stream().max(Comparator.comparing(row -> row.setting.election())));
         if (best.isPresent()) {
             String caveat = risk(best.get())
-                    .map(risk -> " " + best.get().setting + " is the longest measured timeout that passes, but " + risk.clause()
-                            + ".")
+                    .map(risk -> " " + best.get().setting + " is the longest measured timeout that passes, but "
+                            + risk.clause() + ".")
                     .orElse("");
             return Outcome.use(Advice.Decision.CHANGE, best.get(), failure + caveat)
                     .quoting(unmet);
@@ -328,10 +334,12 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                 .map(row -> undecided(
                                 failure + " " + noVerdict(row),
                                 row,
-                                Stream.concat(Stream.of(current), others.stream()).toList())
+                                Stream.concat(Stream.of(current), others.stream())
+                                        .toList())
                         .quoting(unmet, finding(row)))
-                .orElseGet(() -> new Outcome(Verdict.INVALID, Optional.of(Advice.Decision.FIX), Optional.empty(), failure)
-                        .quoting(unmet));
+                .orElseGet(
+                        () -> new Outcome(Verdict.INVALID, Optional.of(Advice.Decision.FIX), Optional.empty(), failure)
+                                .quoting(unmet));
     }
 
     /** Returns the settings that meet the requirements, the fastest first. */

@@ -158,7 +158,8 @@ final class NeedlessElections {
 
     /** Returns whether the pause that must cause no election is close to, or above, what a setting tolerates. */
     boolean isBorderline(Forecast setting) {
-        return deployment.mandatoryPause().toNanos() > BORDERLINE * setting.toleratedPause().toNanos();
+        return deployment.mandatoryPause().toNanos()
+                > BORDERLINE * setting.toleratedPause().toNanos();
     }
 
     private Requirement unlessBorderline(Requirement row, Forecast setting) {

@@ -25,7 +25,11 @@ public record Pace(Duration election, Duration spent, int failovers, Duration cy
 
     /** Returns the cycle that is expected without a measurement, in seconds. Budgets are split in this proportion. */
     static double weight(Duration election, Duration stall) {
-        return election.multipliedBy(TIMEOUTS_PER_CYCLE).plus(stall).plus(RESTART).toMillis() / 1e3;
+        return election.multipliedBy(TIMEOUTS_PER_CYCLE)
+                        .plus(stall)
+                        .plus(RESTART)
+                        .toMillis()
+                / 1e3;
     }
 
     /** Returns the sentence that asks for a budget which covers an estimate, in whole minutes. */

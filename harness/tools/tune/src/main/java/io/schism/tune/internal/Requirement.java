@@ -52,7 +52,8 @@ public record Requirement(
 
     /** Returns the row for two measured settings of which one has too few failovers for a comparison. */
     static Requirement ofOpenComparison(String current, Measurement before, String other, Measurement after) {
-        String counts = before.sample().lost().size() + " and " + after.sample().lost().size();
+        String counts =
+                before.sample().lost().size() + " and " + after.sample().lost().size();
         return new Requirement(
                 COMPARISON,
                 Measurement.MIN_COMPARED + " failovers each",

@@ -1,18 +1,18 @@
 package io.schism.tune.internal;
 
-import io.schism.base.spi.text.TextFiles;
-import io.schism.core.spi.configuration.Spelling;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.TimeoutProperties;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
+import io.schism.core.spi.configuration.Spelling;
 import io.schism.results.spi.spec.TestKey;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,12 +1,11 @@
 package io.schism.tune.internal;
 
-import java.util.stream.Stream;
-import io.schism.checkers.Verdict;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.Deadline;
+import io.schism.checkers.Verdict;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advice.Decision;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Measures real servers for the {@link Evaluator}: one given setting, or those that the {@link Advisor} chooses. Not
@@ -113,7 +113,10 @@ public final class Tuning {
                 : advice.proposed().timeouts();
         while (!measured.containsKey(next) && evaluator.obstacle(next).isEmpty()) {
             boolean advised = next.equals(advice.proposed().timeouts());
-            measure(advised ? "confirming" : "measuring", next, KNOWN_SHARE * (advised ? 1 : shareBeside(next, advice)));
+            measure(
+                    advised ? "confirming" : "measuring",
+                    next,
+                    KNOWN_SHARE * (advised ? 1 : shareBeside(next, advice)));
             Optional<Measurement> violation = measured.values().stream()
                     .filter(Measurement::violatesConsistency)
                     .findFirst();
@@ -210,9 +213,11 @@ public final class Tuning {
     /** Notes the budget that a measurement needs, if it gets this fraction of it for its failovers in real time. */
     private void noteShortfall(Measurement result, double fraction) {
         int needed = evaluator.failoversNeeded(result);
-        boolean aborted = result.problem().filter(problem -> !problem.equals(NO_TIME)).isPresent();
+        boolean aborted =
+                result.problem().filter(problem -> !problem.equals(NO_TIME)).isPresent();
         if (result.lost().size() < needed && !aborted) {
-            Duration time = pace.map(known -> known.timeFor(needed, result.timeouts().election()))
+            Duration time = pace.map(
+                            known -> known.timeFor(needed, result.timeouts().election()))
                     .orElse(budget);
             neededBudget = Grid.max(neededBudget, Duration.ofMillis(Math.round(time.toMillis() / fraction)));
         }
@@ -220,7 +225,8 @@ public final class Tuning {
 
     /** Returns whether to continue in real time. A few failovers suffice only while the virtual ones count. */
     static boolean needsMore(Measurement soFar) {
-        return soFar.lost().size() < (soFar.sample().equals(soFar) ? FailoverTrials.MAX_FAILOVERS : Measurement.MIN_COMPARED);
+        return soFar.lost().size()
+                < (soFar.sample().equals(soFar) ? FailoverTrials.MAX_FAILOVERS : Measurement.MIN_COMPARED);
     }
 
     /** Resumes an interrupted measurement. Measures nothing if the budget is almost spent. */

@@ -1,7 +1,5 @@
 package io.schism.tune.internal;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
@@ -16,6 +14,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The current timeout is 4 s. Unless a test says otherwise, a failover takes about as long as the timeout. */
 class MeasuredComparisonTest {
@@ -101,7 +101,8 @@ class MeasuredComparisonTest {
 
         assertDecides(outcome, Decision.CHANGE, 2000);
         assertThat(outcome.reason())
-                .contains("1 s would fail over faster, but the margin", "300 ms would fail over faster, but it fails on");
+                .contains(
+                        "1 s would fail over faster, but the margin", "300 ms would fail over faster, but it fails on");
     }
 
     @Test
@@ -139,7 +140,9 @@ class MeasuredComparisonTest {
 
     private static ComparisonBudget budget(int seconds, int next, int later) {
         return new ComparisonBudget(
-                Duration.ofSeconds(seconds), List.of(Duration.ofSeconds(next), Duration.ofSeconds(later)), Duration.ZERO);
+                Duration.ofSeconds(seconds),
+                List.of(Duration.ofSeconds(next), Duration.ofSeconds(later)),
+                Duration.ZERO);
     }
 
     private static Pace pace(int election, int failovers, int cycle) {
@@ -162,7 +165,11 @@ class MeasuredComparisonTest {
         Outcome outcome = decide(comparison(5000, 0), deposed(4000), healthy(6000), healthy(10_000), healthy(20_000));
 
         assertDecides(outcome, Decision.CHANGE, 10_000);
-        assertThat(outcome.reason()).contains("The current setting fails", "caused an election", "6 s would fail over faster, but the margin");
+        assertThat(outcome.reason())
+                .contains(
+                        "The current setting fails",
+                        "caused an election",
+                        "6 s would fail over faster, but the margin");
     }
 
     @Test

@@ -62,7 +62,11 @@ class SpellingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"@compose-with-anchors.yaml, COMPOSE", "@static-pod.yaml, KUBERNETES", "@unit-with-flags.service, SYSTEMD"})
+    @CsvSource({
+        "@compose-with-anchors.yaml, COMPOSE",
+        "@static-pod.yaml, KUBERNETES",
+        "@unit-with-flags.service, SYSTEMD"
+    })
     void knowsWhatStartsTheMembers(String configuration, Platform platform) throws IOException {
         assertThat(read(configuration, "etcd").form().platform()).contains(platform);
     }
@@ -88,11 +92,16 @@ class SpellingTest {
     void writesVariablesOfAnySystemAsTheComposeFileDoes(String environment, String expected) {
         String file = "services: {a: {image: any, environment: " + environment + "}}";
 
-        assertThat(Spelling.ofVariables(Map.of("KAFKA_FETCH_MS", "7000"), file, "kraft")).containsExactly(expected);
+        assertThat(Spelling.ofVariables(Map.of("KAFKA_FETCH_MS", "7000"), file, "kraft"))
+                .containsExactly(expected);
     }
 
     private static String spelled(Configuration configuration) {
-        return configuration.form().spelling().map(own -> own.format(ADVISED).replace('\n', '~')).orElse("");
+        return configuration
+                .form()
+                .spelling()
+                .map(own -> own.format(ADVISED).replace('\n', '~'))
+                .orElse("");
     }
 
     private static Configuration read(String configuration, String system) throws IOException {

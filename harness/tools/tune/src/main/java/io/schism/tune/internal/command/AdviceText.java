@@ -1,7 +1,5 @@
 package io.schism.tune.internal.command;
 
-import io.schism.tune.internal.Alternatives;
-import io.schism.tune.internal.Drawback;
 import static io.schism.api.system.timeouts.Timeouts.format;
 import static io.schism.tune.internal.command.ClusterDiagnosis.number;
 
@@ -13,7 +11,9 @@ import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advice.Decision;
 import io.schism.tune.internal.Advice.Reason;
 import io.schism.tune.internal.Advisor;
+import io.schism.tune.internal.Alternatives;
 import io.schism.tune.internal.Conditions;
+import io.schism.tune.internal.Drawback;
 import io.schism.tune.internal.Forecast;
 import io.schism.tune.internal.Requirement;
 import io.schism.tune.internal.StallProfile;

@@ -1,11 +1,11 @@
 package io.schism.tune.internal.command;
 
-import io.schism.core.spi.configuration.Configuration.Form;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.InputException;
 import io.schism.core.spi.configuration.Configuration;
+import io.schism.core.spi.configuration.Configuration.Form;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;
 import java.util.ArrayList;
@@ -95,7 +95,8 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
                 stated.timeouts(),
                 deployment,
                 stated.assumed(),
-                "from " + origin + (stated.assumed() ? "; the timeout that it omits was assumed" : ""), stated.form());
+                "from " + origin + (stated.assumed() ? "; the timeout that it omits was assumed" : ""),
+                stated.form());
     }
 
     /** Returns this setting, which is no longer a guess if the user asks to check the same timeouts. */

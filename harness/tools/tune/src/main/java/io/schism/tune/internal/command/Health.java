@@ -1,6 +1,5 @@
 package io.schism.tune.internal.command;
 
-import io.schism.tune.internal.observation.Pauses;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.result.ScopeText;
@@ -13,6 +12,7 @@ import io.schism.tune.internal.observation.LeaderlessMembers;
 import io.schism.tune.internal.observation.Observations;
 import io.schism.tune.internal.observation.ObservedProblem;
 import io.schism.tune.internal.observation.ObservedProblem.Kind;
+import io.schism.tune.internal.observation.Pauses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

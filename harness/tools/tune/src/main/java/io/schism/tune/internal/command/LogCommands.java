@@ -26,8 +26,10 @@ final class LogCommands {
                     case COMPOSE ->
                         List.of("docker compose " + file + "logs --no-color --since 168h SERVICE >logs/SERVICE.log");
                     case DOCKER -> List.of("docker logs --since 168h CONTAINER >logs/CONTAINER.log 2>&1");
-                    case SYSTEMD -> usual.stream().filter(LogCommands::readsJournal).toList();
-                    case KUBERNETES -> usual.stream().filter(command -> !readsJournal(command)).toList();
+                    case SYSTEMD ->
+                        usual.stream().filter(LogCommands::readsJournal).toList();
+                    case KUBERNETES ->
+                        usual.stream().filter(command -> !readsJournal(command)).toList();
                 })
                 .filter(commands -> !commands.isEmpty())
                 .orElse(usual);

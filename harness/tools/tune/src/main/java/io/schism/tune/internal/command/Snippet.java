@@ -25,7 +25,9 @@ record Snippet(String id, String title, String text) {
                 .filter(_ -> current.deployment().nearest(setting).equals(setting))
                 .ifPresent(spelling -> snippets.add(new Snippet(
                         OWN,
-                        form.file().map(file -> "In " + file + ", for every member").orElse("For every member"),
+                        form.file()
+                                .map(file -> "In " + file + ", for every member")
+                                .orElse("For every member"),
                         withoutOwnKeys(spelling.format(setting), conditions))));
         // The file has no key that shows its form, so the deployment's form stands in.
         String target = form.file()

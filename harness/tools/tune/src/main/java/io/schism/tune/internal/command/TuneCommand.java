@@ -297,7 +297,8 @@ public final class TuneCommand extends Subcommand {
         TuneReport report = response.report();
         var _ = Thread.interrupted(); // an interrupt has ended the lease trials early; their result is still written
         Optional<RunStoreException> failure = response.store(started);
-        Optional<Path> page = Optional.of(response.directory().resolve(TuneReport.PAGE)).filter(_ -> failure.isEmpty());
+        Optional<Path> page =
+                Optional.of(response.directory().resolve(TuneReport.PAGE)).filter(_ -> failure.isEmpty());
         int exitCode = print(report.verdict(), json ? report.json() : report.text(verbose, page));
         if (failure.isPresent() && report.verdict() != Verdict.INVALID) {
             throw failure.get();

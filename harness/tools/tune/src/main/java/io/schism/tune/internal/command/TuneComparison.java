@@ -1,22 +1,22 @@
 package io.schism.tune.internal.command;
 
-import io.schism.api.spi.system.ComposeSettings;
-import io.schism.results.spi.spec.TestKey;
-import io.schism.base.spi.thread.Deadline;
-import io.schism.tune.internal.ComparisonBudget;
-import io.schism.tune.internal.Drawback;
 import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.TimeoutProperties;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Result;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.tune.internal.Advice;
+import io.schism.tune.internal.ComparisonBudget;
 import io.schism.tune.internal.Conditions;
+import io.schism.tune.internal.Drawback;
 import io.schism.tune.internal.MeasuredComparison;
 import io.schism.tune.internal.MeasuredComparison.Outcome;
 import io.schism.tune.internal.MeasuredComparison.Row;
@@ -149,7 +149,8 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                 Path trials = directory.resolve(Durations.format(setting.election()));
                 ComparisonBudget share =
                         comparison.budget(end.remaining(), settings.subList(rows.size(), settings.size()));
-                progress.println(setting + ": measuring failovers for about " + Timeouts.format(share.share()) + "; " + trials);
+                progress.println(
+                        setting + ": measuring failovers for about " + Timeouts.format(share.share()) + "; " + trials);
                 progress.flush();
                 Row row = comparison.measure(setting, share, trials);
                 rows.add(row);
@@ -239,7 +240,11 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                                                 row.setting() + (row.equals(rows.get(0)) ? " (current)" : ""),
                                                 row.result().verdict().id()),
                                         MeasurementText.cells(row.measured()),
-                                        List.of(otherElections(row.measured()), drawback(row).map(Drawback::mark).orElse("")))
+                                        List.of(
+                                                otherElections(row.measured()),
+                                                drawback(row)
+                                                        .map(Drawback::mark)
+                                                        .orElse("")))
                                 .flatMap(List::stream)
                                 .toList()));
     }
@@ -278,7 +283,7 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                         TuneJson.millis(row.setting().election()),
                         row.setting().values(),
                         row.result().verdict(),
- TuneJson.of(drawback(row)),
+                        TuneJson.of(drawback(row)),
                         row.result().rows().stream().map(TuneJson::of).toList(),
                         TuneJson.metrics(row.measured())))
                 .toList();

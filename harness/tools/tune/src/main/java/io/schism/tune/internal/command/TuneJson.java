@@ -1,12 +1,12 @@
 package io.schism.tune.internal.command;
 
-import io.schism.tune.internal.Drawback;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.Distribution;
+import io.schism.tune.internal.Drawback;
 import io.schism.tune.internal.Forecast;
 import io.schism.tune.internal.Measurement;
 import io.schism.tune.internal.Requirement;
@@ -105,7 +105,8 @@ final class TuneJson {
     }
 
     static @Nullable Against of(Optional<Drawback> drawback) {
-        return drawback.map(found -> new Against(id(found.cause()), found.setting(), found.requirements(), found.clause()))
+        return drawback.map(
+                        found -> new Against(id(found.cause()), found.setting(), found.requirements(), found.clause()))
                 .orElse(null);
     }
 
@@ -115,7 +116,7 @@ final class TuneJson {
                 option.outlook().map(StallForecast::elections).orElse(null),
                 option.outlook().map(StallForecast::unavailableSeconds).orElse(null),
                 option.ifCoinciding().orElse(null),
- of(drawback));
+                of(drawback));
     }
 
     static Metrics metrics(Measurement measured) {

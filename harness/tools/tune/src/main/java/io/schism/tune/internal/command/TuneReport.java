@@ -1,10 +1,9 @@
 package io.schism.tune.internal.command;
 
-import io.schism.core.spi.configuration.Configuration.Form;
-import io.schism.tune.internal.Drawback;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.configuration.Configuration.Form;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.Banner;
@@ -19,6 +18,7 @@ import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Conditions;
+import io.schism.tune.internal.Drawback;
 import io.schism.tune.internal.Evaluation;
 import io.schism.tune.internal.Recommendation;
 import io.schism.tune.internal.Requirement;
@@ -99,8 +99,11 @@ final class TuneReport {
         observed = deployment.stalls().observed();
         conclusion = Conclusion.of(result, objections, advisor);
         adviceText = result.advice()
-                .map(advice ->
-                        new AdviceText(advisor, advice, provenance.current().assumed(), conclusion.decisive().isPresent()));
+                .map(advice -> new AdviceText(
+                        advisor,
+                        advice,
+                        provenance.current().assumed(),
+                        conclusion.decisive().isPresent()));
         measured = new MeasurementText(deployment, result);
         health = observed.isEmpty() ? Optional.empty() : Optional.of(Health.of(observed));
     }
@@ -259,8 +262,7 @@ final class TuneReport {
                 && observed.logs().orElseThrow().verbose();
         List<Section> notes = new ArrayList<>();
         if (!complete && objections.stream().anyMatch(objection -> objection.reach() != Objection.Reach.SETTING)) {
-            List<String> commands =
-                    new ArrayList<>(LogCommands.of(provenance.current(), observed));
+            List<String> commands = new ArrayList<>(LogCommands.of(provenance.current(), observed));
             commands.add("schism tune --from-logs logs"
                     + (conditions.timeouts().metrics().isPresent() ? " --from-prometheus URL --since 7d" : ""));
             notes.add(new Section("To collect more data", commands));
@@ -290,8 +292,10 @@ final class TuneReport {
     /** Returns the blocks with which the console ends. The last has the user's own keys, if they are known. */
     private List<String> linesToPaste() {
         List<Snippet> all = snippets();
-        Optional<Snippet> own = all.stream().filter(each -> each.id().equals(Snippet.OWN)).findFirst();
-        List<Snippet> others = all.stream().filter(each -> !each.id().equals(Snippet.OWN)).toList();
+        Optional<Snippet> own =
+                all.stream().filter(each -> each.id().equals(Snippet.OWN)).findFirst();
+        List<Snippet> others =
+                all.stream().filter(each -> !each.id().equals(Snippet.OWN)).toList();
         String choices = others.size() > 1
                 ? others.stream().map(Snippet::id).collect(Collectors.joining("|", " (--deployment ", ")"))
                 : "";
@@ -300,7 +304,8 @@ final class TuneReport {
                                 .limit(1)
                                 .filter(named -> own.isEmpty()
                                         || (provenance.deploymentNamed()
-                                                && !named.text().equals(own.get().text())))
+                                                && !named.text()
+                                                        .equals(own.get().text())))
                                 .map(each -> block(each.title() + choices, List.of(each.text()))),
                         own.stream().map(each -> block(each.title(), List.of(each.text()))))
                 .toList();
@@ -390,9 +395,10 @@ final class TuneReport {
                 conclusion.decided().map(Advice::reason).map(TuneJson::id).orElse(null));
         data.put(
                 "decidedBy",
-                TuneJson.of(conclusion.decided().isPresent()
-                        ? adviceText.orElseThrow().decidedBy()
-                        : Drawback.of(setting(), conclusion.evaluation())));
+                TuneJson.of(
+                        conclusion.decided().isPresent()
+                                ? adviceText.orElseThrow().decidedBy()
+                                : Drawback.of(setting(), conclusion.evaluation())));
         data.put("reason", (headline() + " " + String.join(" ", reasons())).strip());
         Opening opening = opening();
         data.put("title", opening.title());
@@ -447,7 +453,9 @@ final class TuneReport {
         data.put("horizonSeconds", deployment.stalls().horizon().toSeconds());
         data.put(
                 "options",
-                text.options().stream().map(each -> TuneJson.of(each, text.drawback(each.forecast()))).toList());
+                text.options().stream()
+                        .map(each -> TuneJson.of(each, text.drawback(each.forecast())))
+                        .toList());
         data.put("front", advice.grid().paretoFront().stream().map(TuneJson::of).toList());
         data.put(
                 "settings",

@@ -107,8 +107,8 @@ record TuneRequest(
         result.advice()
                 .ifPresent(advice -> assumptions.forEach(
                         each -> each.objectTo(advice, advisor.preferences()).ifPresent(objections::add)));
-        TuneReport.Provenance provenance =
-                new TuneReport.Provenance(current, software, ignored(software.isPresent()), remarks, given.test("--deployment"), command);
+        TuneReport.Provenance provenance = new TuneReport.Provenance(
+                current, software, ignored(software.isPresent()), remarks, given.test("--deployment"), command);
         return new Response(new TuneReport(result, advisor, objections, predicted, provenance), directory, unwritable);
     }
 

@@ -1,11 +1,11 @@
 package io.schism.tune.internal.input;
 
-import io.schism.core.spi.configuration.Platform;
 import io.schism.base.InputException;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.text.Texts;
+import io.schism.core.spi.configuration.Platform;
 import io.schism.results.spi.logtext.TimestampParser;
 import java.io.BufferedReader;
 import java.io.FilterReader;
@@ -63,7 +63,9 @@ public final class LogEnvelopes {
             Envelope.of("(?:\\w{3} " + TIME + " \\S++|\\d{10}\\.\\d++) (?<origin>\\S++) \\S+: ", Platform.SYSTEMD),
             Envelope.of("(?<time>\\d{13})(?<origin>)\\t", null), // Grafana's text export
             Envelope.of("(?<time>)(?<origin>\\p{Alnum}[\\w.:-]{0,252}): (?=\\{|(?:raft)?\\d{4}[-/])", null), // talosctl
-            Envelope.of("(?<time>)(?<origin>\\p{Alnum}[\\w.:-]{0,252}) ++\\| (?=\\{|(?:raft)?\\d{4}[-/])", Platform.COMPOSE),
+            Envelope.of(
+                    "(?<time>)(?<origin>\\p{Alnum}[\\w.:-]{0,252}) ++\\| (?=\\{|(?:raft)?\\d{4}[-/])",
+                    Platform.COMPOSE),
             // Before a stack trace.
             Envelope.of("(?<time>)(?<origin>\\p{Alpha}[\\w.-]{0,252}[-_]\\d++) ++\\| ", Platform.COMPOSE),
             // stern: an optional namespace, the pod and the container
@@ -95,7 +97,13 @@ public final class LogEnvelopes {
      * @param platform what its outermost telling envelope shows of the cluster
      */
     public record Message(
-            String origin, Optional<Instant> time, String text, long number, boolean guessedYear, String line, Optional<Platform> platform) {}
+            String origin,
+            Optional<Instant> time,
+            String text,
+            long number,
+            boolean guessedYear,
+            String line,
+            Optional<Platform> platform) {}
 
     private final TimestampParser times = new TimestampParser();
     private final Matcher leadingTime = LEADING_TIME.matcher("");
@@ -274,25 +282,31 @@ public final class LogEnvelopes {
                     number,
                     times.guessedYear(),
                     raw,
- Optional.ofNullable(platform)));
+                    Optional.ofNullable(platform)));
         }
     }
 
-    private record Prefix(String origin, String time, int end, @Nullable Platform platform) {}
+    private record Prefix(
+            String origin, String time, int end, @Nullable Platform platform) {}
 
     private @Nullable Prefix prefix(String text) {
         if (leadingTime.reset(text).lookingAt()) {
             for (int i = 0; i < afterTime.size(); i++) {
                 Matcher rest = afterTime.get(i);
                 if (rest.reset(text).region(leadingTime.end(), text.length()).lookingAt()) {
-                    return new Prefix(rest.group("origin"), leadingTime.group(), rest.end(), AFTER_TIME.get(i).platform);
+                    return new Prefix(
+                            rest.group("origin"), leadingTime.group(), rest.end(), AFTER_TIME.get(i).platform);
                 }
             }
         }
         for (int i = 0; i < prefixes.size(); i++) {
             Matcher prefix = prefixes.get(i);
             if (prefix.reset(text).lookingAt()) {
-                return new Prefix(prefix.group("origin"), Objects.toString(prefix.group("time"), ""), prefix.end(), PREFIXES.get(i).platform);
+                return new Prefix(
+                        prefix.group("origin"),
+                        Objects.toString(prefix.group("time"), ""),
+                        prefix.end(),
+                        PREFIXES.get(i).platform);
             }
         }
         return null;

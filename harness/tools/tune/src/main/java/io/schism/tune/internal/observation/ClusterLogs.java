@@ -1,10 +1,10 @@
 package io.schism.tune.internal.observation;
 
-import io.schism.core.spi.configuration.Platform;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.core.spi.configuration.Platform;
 import io.schism.tune.internal.input.InputFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.schism.tune.internal.observation;
 
-import java.util.LinkedHashSet;
 import static io.schism.api.system.timeouts.LogEvent.Symptom.Kind.PEER_REMOVED;
 import static io.schism.tune.internal.observation.Incidents.INCIDENT;
 import static io.schism.tune.internal.observation.LogTimeline.STARTUP;
@@ -22,6 +21,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -176,7 +176,9 @@ final class LogFindings {
                 .toList();
         // Fewer can coincide by chance.
         Set<Entry<Stall>> together = new LinkedHashSet<>(4 * shared.size() > longStalls.size() ? shared : List.of());
-        var alone = timeline.all(Stall.class).filter(stall -> !together.contains(stall)).toList();
+        var alone = timeline.all(Stall.class)
+                .filter(stall -> !together.contains(stall))
+                .toList();
         var fsyncs = alone.stream().filter(stall -> stall.event().kind() == Stall.Kind.FSYNC);
         var pauses = alone.stream().filter(stall -> stall.event().kind() != Stall.Kind.FSYNC);
         found.addAll(count(Kind.SHARED_STALLS, together.stream(), Entry::member));

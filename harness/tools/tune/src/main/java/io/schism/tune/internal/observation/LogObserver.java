@@ -1,9 +1,9 @@
 package io.schism.tune.internal.observation;
 
-import io.schism.core.spi.configuration.Platform;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.core.spi.configuration.Platform;
 import io.schism.tune.internal.observation.LogSources.Source;
 import io.schism.tune.internal.observation.LogTimeline.Entry;
 import java.io.IOException;
@@ -107,7 +107,10 @@ final class LogObserver {
     }
 
     private Optional<Platform> platform() {
-        List<Platform> shown = sources.stream().flatMap(source -> source.platform.stream()).distinct().toList();
+        List<Platform> shown = sources.stream()
+                .flatMap(source -> source.platform.stream())
+                .distinct()
+                .toList();
         return shown.size() == 1 ? Optional.of(shown.getFirst()) : Optional.empty();
     }
 

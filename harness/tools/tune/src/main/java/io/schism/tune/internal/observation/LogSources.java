@@ -1,6 +1,5 @@
 package io.schism.tune.internal.observation;
 
-import io.schism.core.spi.configuration.Platform;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
@@ -9,6 +8,7 @@ import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.IndexedText;
 import io.schism.core.spi.configuration.Configuration;
+import io.schism.core.spi.configuration.Platform;
 import io.schism.tune.internal.input.InputFiles;
 import io.schism.tune.internal.input.LogEnvelopes;
 import io.schism.tune.internal.observation.LineInterpreter.Reading;

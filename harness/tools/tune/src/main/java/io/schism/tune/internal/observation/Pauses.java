@@ -36,7 +36,9 @@ public final class Pauses {
         traces.stream()
                 .collect(Collectors.groupingBy(ObservedProblem::member, TreeMap::new, Collectors.toList()))
                 .forEach((member, own) -> joined.addAll(
-                        own.stream().allMatch(trace -> trace.kind() == Kind.PAUSES) ? own : List.of(join(member, own))));
+                        own.stream().allMatch(trace -> trace.kind() == Kind.PAUSES)
+                                ? own
+                                : List.of(join(member, own))));
         return joined;
     }
 

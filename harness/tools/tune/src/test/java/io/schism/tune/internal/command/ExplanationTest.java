@@ -46,7 +46,8 @@ class ExplanationTest {
             --seed=1       | 200ms/2s     | 200 ms/2 s would fail over faster, but the longest stall is unknown
             """)
     void saysWhyItKeepsASetting(String option, String tried, String reason) {
-        assertThat(tune(new String[] {"--rtt=2ms", "--current=400ms/4s"}, option, "--try=" + tried).out())
+        assertThat(tune(new String[] {"--rtt=2ms", "--current=400ms/4s"}, option, "--try=" + tried)
+                        .out())
                 .startsWith("KEEP")
                 .contains(reason);
     }
@@ -67,7 +68,8 @@ class ExplanationTest {
         Path file = Files.writeString(directory.resolve("etcd.env"), "ETCD_NAME=a\nETCD_PRE_VOTE=true\n");
 
         assertThat(tune(CHANGE, option + "=" + file).out())
-                .endsWith("In " + file + ", for every member\n  ETCD_HEARTBEAT_INTERVAL=400\n  ETCD_ELECTION_TIMEOUT=4000\n")
+                .endsWith("In " + file
+                        + ", for every member\n  ETCD_HEARTBEAT_INTERVAL=400\n  ETCD_ELECTION_TIMEOUT=4000\n")
                 .doesNotContain("--election-timeout");
         assertThat(stored("tune.html")).containsPattern("<details open><summary>In .*etcd.env");
         assertThat(stored("tune.json")).contains("\"format\":\"own\"", "\"file\":\"" + file);
@@ -80,7 +82,8 @@ class ExplanationTest {
             'Feb 03 08:00:00 cp1 etcd[7]: '   ; journalctl          ; kubectl & docker
             """)
     void asksForLogsAsTheyWereCollected(String prefix, String command, String others) throws IOException {
-        assertThat(tune(new String[] {"--from-logs=" + log(prefix), "--try=100ms/1s"}).out())
+        assertThat(tune(new String[] {"--from-logs=" + log(prefix), "--try=100ms/1s"})
+                        .out())
                 .contains(command)
                 .doesNotContain(others.split(" & "));
     }
@@ -89,7 +92,8 @@ class ExplanationTest {
     void asksForTheLogsOfTheUsersComposeFile() throws IOException {
         Path file = Files.writeString(directory.resolve("my stack.yaml"), "services: {a: {image: etcd}}");
 
-        assertThat(tune(new String[] {"--from-logs=" + log(""), "--try=100ms/1s", "--current=" + file}).out())
+        assertThat(tune(new String[] {"--from-logs=" + log(""), "--try=100ms/1s", "--current=" + file})
+                        .out())
                 .contains("docker compose -f '" + file + "' logs")
                 .doesNotContain("journalctl", "kubectl");
     }
@@ -101,7 +105,8 @@ class ExplanationTest {
     }
 
     private String stored(String name) throws IOException {
-        return Files.readString(DirectoryTree.entries(directory.resolve("tune")).get(0).resolve(name));
+        return Files.readString(
+                DirectoryTree.entries(directory.resolve("tune")).get(0).resolve(name));
     }
 
     private CommandRun tune(String[] common, String... more) {

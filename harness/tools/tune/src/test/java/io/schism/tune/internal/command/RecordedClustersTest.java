@@ -139,12 +139,7 @@ class RecordedClustersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "stalls, pauses",
-        "harmless, pauses",
-        "crashes, crash",
-        "rolling, ''",
-        "mix, crash pauses flapping-link"
+    @CsvSource({"stalls, pauses", "harmless, pauses", "crashes, crash", "rolling, ''", "mix, crash pauses flapping-link"
     })
     void namesExactlyTheInjectedProblems(String recording, String problems) throws IOException {
         Health health = Health.of(

@@ -121,7 +121,8 @@ class TuneComparisonTest {
                 healthy(comparison, settings.get(1)),
                 row(comparison, settings.get(2), 12, 3));
 
-        TuneComparison result = new TuneComparison(comparison.evaluator().deployment(), rows, comparison.decide(rows), "");
+        TuneComparison result =
+                new TuneComparison(comparison.evaluator().deployment(), rows, comparison.decide(rows), "");
 
         assertThat(result.text())
                 .contains("UNKNOWN  4 s and 2 s could not be compared", "--budget 5m")

@@ -1,8 +1,5 @@
 package io.schism.tune.internal.command;
 
-import java.time.Duration;
-import io.schism.api.system.timeouts.Timeouts;
-import io.schism.core.spi.configuration.Configuration;
 import static io.schism.tune.internal.SampleDeployments.ETCD;
 import static io.schism.tune.internal.SampleDeployments.advisor;
 import static io.schism.tune.internal.SampleDeployments.evaluate;
@@ -10,7 +7,9 @@ import static io.schism.tune.internal.SampleDeployments.evaluator;
 import static io.schism.tune.internal.SampleDeployments.measured;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.configuration.Configuration;
 import io.schism.tune.internal.Evaluation;
 import io.schism.tune.internal.Evaluator;
 import io.schism.tune.internal.Measurement;
@@ -19,6 +18,7 @@ import io.schism.tune.internal.Requirement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +107,8 @@ class TuneReportTest {
     void aCheckOfAnotherSettingEndsWithTheUsersKeysOnlyIfItPasses(int failovers, int outage, boolean passes) {
         Timeouts other = new Timeouts(Duration.ofMillis(110), Duration.ofMillis(1100));
         Measurement trials = measured(other, IntStream.range(outage, outage + failovers), 0, Verdict.VALID);
-        Configuration.Form form = Configuration.read("", "ETCD_ELECTION_TIMEOUT=1000", ETCD.timeouts(), Optional.empty())
+        Configuration.Form form = Configuration.read(
+                        "", "ETCD_ELECTION_TIMEOUT=1000", ETCD.timeouts(), Optional.empty())
                 .inFile("etcd.env")
                 .form();
 
@@ -135,6 +136,7 @@ class TuneReportTest {
                 advisor(evaluator),
                 List.of(),
                 Optional.empty(),
-                new TuneReport.Provenance(current, Optional.of("etcd 1.2.3"), Map.of(), List.of(), false, "schism tune"));
+                new TuneReport.Provenance(
+                        current, Optional.of("etcd 1.2.3"), Map.of(), List.of(), false, "schism tune"));
     }
 }
