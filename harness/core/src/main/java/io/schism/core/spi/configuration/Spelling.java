@@ -55,7 +55,8 @@ public final class Spelling {
         List<Entry> suggested = suggested(deployment, deployment.defaults(), program);
         Map<String, Entry> stated = new LinkedHashMap<>();
         for (Entry wanted : suggested) {
-            Predicate<String> named = lastWords(wanted.key()).map(Pattern::asPredicate).orElse(_ -> false);
+            Predicate<String> named =
+                    lastWords(wanted.key()).map(Pattern::asPredicate).orElse(_ -> false);
             member.entries.stream()
                     .filter(own -> named.test(own.key()) && isTimeout.test(own) == isTimeout.test(wanted))
                     .reduce((_, later) -> later)
@@ -185,7 +186,9 @@ public final class Spelling {
         Optional<String> head = words(ownSuggested).map(words -> words.group(1));
         return words(wanted)
                 .filter(words -> head.equals(Optional.of(words.group(1))))
-                .flatMap(words -> lastWords(ownSuggested).map(pattern -> pattern.matcher(own)).filter(Matcher::find)
+                .flatMap(words -> lastWords(ownSuggested)
+                        .map(pattern -> pattern.matcher(own))
+                        .filter(Matcher::find)
                         .map(model -> own.substring(0, model.start())
                                 + inCase(words.group(2), model.group(1))
                                 + model.group(2)

@@ -149,8 +149,10 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                 Path trials = directory.resolve(Durations.format(setting.election()));
                 ComparisonBudget share =
                         comparison.budget(end.remaining(), settings.subList(rows.size(), settings.size()));
-                progress.println(
-                        setting + ": measuring failovers for about " + Timeouts.format(share.share()) + "; " + trials);
+                String extent = share.left().isZero()
+                        ? "one failover, because the budget is spent"
+                        : "failovers for about " + Timeouts.format(share.share());
+                progress.println(setting + ": measuring " + extent + "; " + trials);
                 progress.flush();
                 Row row = comparison.measure(setting, share, trials);
                 rows.add(row);
