@@ -39,7 +39,7 @@ class SpellingTest {
             etcd-arg:~  - election-timeout=4000 | - heartbeat-interval=250~- election-timeout=5000
             k3s server --etcd-arg=election-timeout=4000 | --etcd-arg=heartbeat-interval=250 --etcd-arg=election-timeout=5000
             etcd_election_timeout: "2000" | etcd_heartbeat_interval: "250"~etcd_election_timeout: "5000"
-            etcd:~  tuning:~    electionTimeout: 2000 | heartbeatInterval: 250~electionTimeout: 5000
+            etcd:~  electionTimeout: 2000 | heartbeatInterval: 250~electionTimeout: 5000
             ETCD_ELECTION_TIMEOUT=2000 etcd --pre-vote --heartbeat-interval 200 | --heartbeat-interval=250~ETCD_ELECTION_TIMEOUT=5000
             docker run -e ETCD_ELECTION_TIMEOUT=2000 quay.io/coreos/etcd:v3.6.5 | -e ETCD_HEARTBEAT_INTERVAL=250 -e ETCD_ELECTION_TIMEOUT=5000 -e ETCD_PRE_VOTE=true
             [Service]~Environment=ETCD_NAME=a~ExecStart=/usr/bin/etcd | Environment=ETCD_HEARTBEAT_INTERVAL=250~Environment=ETCD_ELECTION_TIMEOUT=5000~Environment=ETCD_PRE_VOTE=true
