@@ -97,12 +97,14 @@ public final class Page {
                 "; connect-src 'self'");
     }
 
-    /** Renders a page whose only scripts keep its open sections in the URL. */
+    /** Renders a page whose only scripts keep its open sections in the URL, and show its {@link RunningMark}. */
     public static String withSections(String title, String template, Object model) {
         return assemble(
                 title,
                 fill(template, model),
-                SECTIONS.stream().map(Page::readResource).toList());
+                Stream.concat(SECTIONS.stream(), Stream.of("running.js"))
+                        .map(Page::readResource)
+                        .toList());
     }
 
     /** Renders a page without scripts. */

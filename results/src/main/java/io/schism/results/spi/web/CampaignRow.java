@@ -6,6 +6,7 @@ import io.schism.checkers.spi.check.Harm;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.page.RunningMark;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.store.FirstRun;
 import io.schism.results.spi.store.JsonLines;
@@ -30,9 +31,9 @@ import java.util.stream.StreamSupport;
  *
  * @param directory its path relative to the runs directory, escaped for a URL
  * @param page the file name of its page; empty if it has none yet
- * @param label the verdict, or {@code none} if the campaign has not stored one
+ * @param label the verdict, or {@code none} if the campaign has not stored one, or {@code running}
  * @param targets the systems, with their versions and settings
- * @param runs the number of runs, without the canary
+ * @param runs the number of runs as its page counts them: without the canary, and with their retries as one
  * @param failing the number of those with a failure; only the campaign's page knows whether it is new
  * @param reason the reason for the verdict, or else the distinct anomalies
  */
@@ -43,7 +44,7 @@ record CampaignRow(
         String verdict,
         String label,
         List<String> targets,
-        int runs,
+        long runs,
         long failing,
         String reason) {
     private static final String RUNS = "campaign.jsonl";
@@ -78,7 +79,8 @@ record CampaignRow(
 
     /** Returns whether a directory holds a campaign, whatever its name and place. */
     static boolean isCampaign(Path directory) {
-        return Files.isRegularFile(directory.resolve(RUNS));
+        // It has a page before it has recorded a run.
+        return Files.isRegularFile(directory.resolve(RUNS)) || Files.isRegularFile(directory.resolve(PAGE));
     }
 
     private static List<Path> find(Path directory, Set<Path> runs, int depth) {
@@ -107,19 +109,24 @@ record CampaignRow(
         }
     }
 
+    private static long count(Stream<Run> attempts) {
+        return attempts.map(run -> run.line.purpose()).distinct().count();
+    }
+
     private static CampaignRow of(Path root, Path path) {
         try {
             return of(
                     root,
                     path,
                     JsonLines.read(path.resolve(RUNS), FORMAT),
-                    ResultFile.read(path.resolve("summary.json"), ResultFormats.SUMMARY));
+                    ResultFile.read(path.resolve("summary.json"), ResultFormats.SUMMARY),
+                    RunningMark.isCurrent(path.resolve(PAGE), Instant.now()));
         } catch (RunStoreException e) {
-            return of(root, path, List.of(), ResultFile.unreadable(path.resolve(RUNS), e));
+            return of(root, path, List.of(), ResultFile.unreadable(path.resolve(RUNS), e), false);
         }
     }
 
-    private static CampaignRow of(Path root, Path path, List<Run> recorded, ResultFile summary) {
+    private static CampaignRow of(Path root, Path path, List<Run> recorded, ResultFile summary, boolean running) {
         String name = String.valueOf(path.getFileName());
         List<Run> runs = recorded.stream()
                 .filter(run -> !(run.line.purpose() instanceof CampaignLine.Canary))
@@ -130,6 +137,12 @@ record CampaignRow(
         boolean passed = label.equals("accepted") || label.equals("valid");
         Stream<Harm> harms =
                 runs.stream().flatMap(run -> run.failures().stream()).map(failure -> Harm.of(failure.anomaly()));
+        String color = passed ? Opening.color(Verdict.VALID, harms).id() : summary.verdict();
+        if (running && label.equals("invalid")) {
+            label += ", still running";
+        } else if (running) {
+            label = color = "running";
+        }
         return new CampaignRow(
                 name,
                 path.equals(root)
@@ -138,11 +151,11 @@ record CampaignRow(
                                 .map(segment -> RunFiles.encode(segment.toString()))
                                 .collect(Collectors.joining("/")),
                 Files.isRegularFile(path.resolve(PAGE)) ? PAGE : "",
-                passed ? Opening.color(Verdict.VALID, harms).id() : summary.verdict(),
+                color,
                 label,
                 runs.stream().map(run -> run.line.target()).distinct().sorted().toList(),
-                runs.size(),
-                runs.stream().filter(run -> !run.failures().isEmpty()).count(),
+                count(runs.stream()),
+                count(runs.stream().filter(run -> !run.failures().isEmpty())),
                 summary.text("reason")
                         .orElseGet(() -> runs.stream()
                                 .flatMap(run -> run.failures().stream())

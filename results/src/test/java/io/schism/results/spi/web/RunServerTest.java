@@ -75,6 +75,7 @@ class RunServerTest {
                 "explanation":{"cause":"","bug":"","reason":"","workaround":""}}
                 """;
         String planned = "{\"kind\":\"planned\",\"number\":1}";
+        String second = planned.replace('1', '2');
         String failure = """
                 {"checker":"replay","anomaly":"stale-read","bug":"","count":1,"message":"",\
                 "comparison":{"basis":"no-reference"}}""";
@@ -82,7 +83,8 @@ class RunServerTest {
                 campaign.resolve("campaign.jsonl"),
                 line.formatted("{\"kind\":\"canary\"}", "the canary", "invalid", "")
                         + line.formatted(planned, "store 1.2, local, read=stale", "invalid", failure)
-                        + line.formatted(planned, "store 1.3, local", "valid", ""));
+                        + line.formatted(second, "store 1.3, local", "unknown", "")
+                        + line.formatted(second, "store 1.3, local", "valid", ""));
         for (int day = 1; day <= 6; day++) {
             Files.createDirectories(directory.resolve("runs/tune/2026120" + day));
         }

@@ -17,6 +17,9 @@ public final class RunLinks {
     /** The report in the directory of a run. */
     public static final String REPORT = "report.html";
 
+    /** Stands on a page in place of a link to a file that the disk quota has deleted. */
+    public static final String PRUNED = "removed by --keep";
+
     private RunLinks() {}
 
     /** Returns the schedule of a failed search, relative to the campaign's directory. */

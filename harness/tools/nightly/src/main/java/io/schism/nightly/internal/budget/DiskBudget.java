@@ -13,6 +13,7 @@ import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.FullDisk;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.page.RemovedLinks;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.store.OwnedRun;
@@ -20,13 +21,9 @@ import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +35,6 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -56,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>It keeps in full the rejected runs of this campaign, one run for each failure that the baseline does not accept,
- * and the records, indexes and reports of all campaigns. It deletes only the files of an {@link OwnedRun}. Not
- * thread-safe.
+ * and the records, indexes and reports of all campaigns. It deletes only the files of an {@link OwnedRun}, and replaces
+ * the links to them with a note. Not thread-safe.
  */
 public final class DiskBudget {
     private static final Set<String> SUMMARY = Set.of(
@@ -116,7 +112,7 @@ public final class DiskBudget {
     /** Prunes runs until all are within the budget, and this campaign uses at most half of the space available to it. */
     public void enforce() {
         try {
-            long own = size(campaignDirectory.path());
+            long own = DiskUsage.of(campaignDirectory.path());
             pruneEarlier(maxBytes - own, false, DiskBudget::isSummary);
             long goal = Math.min(
                     maxBytes - earlierBytes(),
@@ -140,7 +136,7 @@ public final class DiskBudget {
             for (CampaignDirectory oldest : campaignDirectory.earlier().reversed()) {
                 Path night = oldest.path();
                 if (!Files.isSymbolicLink(night)) { // the user has archived it elsewhere
-                    earlier.put(night, size(night));
+                    earlier.put(night, DiskUsage.of(night));
                 }
             }
         }
@@ -169,6 +165,7 @@ public final class DiskBudget {
                 long freed = prune(campaign, rejected, kept, Long.MAX_VALUE);
                 night.setValue(night.getValue() - freed);
                 excess -= freed;
+                RemovedLinks.mark(campaign.page(), RunLinks.PRUNED);
                 if (freed > 0) {
                     progress.accept("freed " + Formats.bytes(freed) + " of the runs of campaign " + campaign.name()
                             + ", because of --keep");
@@ -272,7 +269,7 @@ public final class DiskBudget {
             Optional<OwnedRun> owned =
                     freed < wanted ? run.trustedDirectory().flatMap(path -> owned(campaign, path)) : Optional.empty();
             if (owned.isPresent() && !spared.contains(owned.get().directory().path())) {
-                freed += prune(owned.get(), kept);
+                freed += prune(owned.get(), kept, RunLinks.PRUNED);
             }
         }
         return freed;
@@ -312,9 +309,9 @@ public final class DiskBudget {
         try {
             Optional<OwnedRun> owned = OwnedRun.of(run);
             if (owned.isPresent()) {
-                var _ = prune(owned.get(), DiskBudget::isSummary);
+                var _ = prune(owned.get(), DiskBudget::isSummary, "not kept for a trial");
             }
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException | RunStoreException e) {
             progress.accept("cannot free disk space in " + run + ": " + e.getMessage());
         }
     }
@@ -350,16 +347,17 @@ public final class DiskBudget {
         return name.equals("shrunk") || name.endsWith(".schedule");
     }
 
-    private static long prune(OwnedRun run, Predicate<String> kept) throws IOException {
+    private static long prune(OwnedRun run, Predicate<String> kept, String reason) throws IOException {
         if (run.isLive(true)) {
             return 0;
         }
         Path path = run.directory().path();
-        long before = size(path);
+        long before = DiskUsage.of(path);
         pruneTrials(RunShrinker.trialsIn(path));
         pruneTrials(path.resolve(CampaignDirectory.TRIALS));
         run.reduce(kept);
-        return before - size(path);
+        RemovedLinks.mark(path.resolve(RunLinks.REPORT), reason);
+        return before - DiskUsage.of(path);
     }
 
     /** Deletes the runs below a directory, and the links to them. */
@@ -387,30 +385,5 @@ public final class DiskBudget {
         if (!entries.isEmpty()) {
             Owned.deleteIfEmpty(directory);
         }
-    }
-
-    /** Tolerates the files that runs in progress delete meanwhile. */
-    private static long size(Path root) throws IOException {
-        AtomicLong total = new AtomicLong();
-        Files.walkFileTree(root, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                // A run in progress mounts its faulty disks there. Their files are stored with its nodes.
-                boolean mounts = directory.endsWith("disks") && Files.isDirectory(directory.resolveSibling("nodes"));
-                return mounts ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                total.addAndGet(attributes.isRegularFile() ? attributes.size() : 0);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
-                return e instanceof NoSuchFileException ? FileVisitResult.CONTINUE : super.visitFileFailed(file, e);
-            }
-        });
-        return total.get();
     }
 }

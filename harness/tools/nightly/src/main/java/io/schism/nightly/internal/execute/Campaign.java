@@ -81,6 +81,7 @@ public final class Campaign {
     private final JobScheduler scheduler;
     private final Triage triage;
     private final CampaignShrinker shrinker;
+    private final RunningPage page;
 
     /** The targets of the plan, without the explorations that have turned out to be impossible. */
     private List<CampaignTarget> targets;
@@ -190,6 +191,7 @@ public final class Campaign {
         this.time = setup.timeBudget(budget, clock, startNanos);
         this.sizer = new RunSizer(time, targets);
         this.disk = DiskBudget.withEarlier(this.campaignDirectory, keep, gate, progress);
+        this.page = new RunningPage(this.campaignDirectory);
         this.progress = progress;
         this.process = runners.apply(this.campaignDirectory.path());
         this.triage = new Triage(
@@ -229,7 +231,8 @@ public final class Campaign {
      */
     public CampaignReport run() {
         matrix.requireFaultsOn(targets);
-        try (CampaignDirectory.Lock lock = campaignDirectory.lock()) {
+        try (CampaignDirectory.Lock lock = campaignDirectory.lock();
+                page) {
             try {
                 return runLocked();
             } catch (PinnedBuilds.ReplacedException e) {
@@ -263,6 +266,7 @@ public final class Campaign {
         }
         scope.upgrades().forEach(answer -> answer.obstacles().forEach(reason -> progress.accept("no-go: " + reason)));
         earlier.warnings().forEach(progress);
+        report(inProgressStatus(), true); // so that its page says "running" from the start
         triage.beforeComparison(() -> report(inProgressStatus(), true));
         scheduler.adoptOrphans(progress);
         triage.comparePending(gate);
@@ -429,7 +433,7 @@ public final class Campaign {
     private CampaignReport report(String missing, boolean resumable) {
         CampaignReport report = new CampaignReport(campaignDirectory, earlier, scope(missing), gate);
         disk.retryIfFull(time, () -> {
-            report.write();
+            report.write(page::write);
             share(missing, resumable).write(campaignDirectory);
         });
         return report;

@@ -13,6 +13,7 @@ import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.page.RemovedLinks;
 import io.schism.results.spi.report.Banner;
 import io.schism.results.spi.report.ScopeTable;
 import io.schism.results.spi.result.Opening;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -78,7 +80,12 @@ public final class CampaignReport {
 
     /** Writes the HTML report and the files for CI and monitoring into the campaign's directory. */
     public void write() {
-        campaign.write(CampaignDirectory.PAGE, html());
+        write(html -> campaign.write(CampaignDirectory.PAGE, html));
+    }
+
+    /** Like {@link #write()}, but leaves it to the caller to store the page. */
+    public void write(Consumer<String> page) {
+        page.accept(RemovedLinks.marked(html(), campaign.page(), RunLinks.PRUNED));
         campaign.write("summary.md", CampaignExports.markdown(this));
         campaign.write("junit.xml", CampaignJunit.of(this));
         campaign.write("summary.json", CampaignSummary.of(this));

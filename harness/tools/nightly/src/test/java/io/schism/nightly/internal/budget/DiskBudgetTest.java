@@ -11,18 +11,22 @@ import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DiskBudgetTest {
-    private static final int BUDGET_BYTES = 10_000;
+    private static final int BUDGET_BYTES = 1_000_000;
 
     @TempDir
     Path directory;
@@ -59,6 +63,25 @@ class DiskBudgetTest {
 
         assertThat(history).doesNotExist();
         assertThat(data).exists();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void countsNeitherTheHolesOfAFileNorItsFurtherLinks() throws IOException {
+        Path wal = write("runs/2/data/n1", "wal", BUDGET_BYTES * 2 / 3);
+        try (RandomAccessFile file = new RandomAccessFile(wal.toFile(), "rw")) {
+            file.setLength(64L * BUDGET_BYTES);
+        }
+        Files.createLink(wal.resolveSibling("link"), wal);
+
+        budget.enforce();
+
+        assertThat(history).exists();
+
+        write("runs/2/data/n2", "wal", BUDGET_BYTES * 2 / 3);
+        budget.enforce();
+
+        assertThat(history).doesNotExist();
     }
 
     @Test
@@ -152,6 +175,8 @@ class DiskBudgetTest {
         if (name.equals("history.jsonl")) {
             StoredRuns.concluded(directory.resolve(parent));
         }
-        return Files.write(Files.createDirectories(directory.resolve(parent)).resolve(name), new byte[bytes]);
+        byte[] incompressible = new byte[bytes];
+        new Random(1).nextBytes(incompressible);
+        return Files.write(Files.createDirectories(directory.resolve(parent)).resolve(name), incompressible);
     }
 }
