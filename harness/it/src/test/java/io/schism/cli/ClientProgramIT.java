@@ -56,8 +56,9 @@ class ClientProgramIT {
 
     @Test
     void campaignTargetPassesItsClientToRuns() throws IOException {
+        Files.writeString(directory.resolve("compose.yaml"), "services: {}");
         Path matrix = Files.writeString(
-                directory.resolve("nightly.yaml"), "targets: [{compose: absent.yaml, client: ./absent.py}]");
+                directory.resolve("nightly.yaml"), "targets: [{compose: compose.yaml, client: ./absent.py}]");
 
         CommandRun run = CommandRun.of("nightly", "--matrix=" + matrix, "--list", "--budget=2m");
 

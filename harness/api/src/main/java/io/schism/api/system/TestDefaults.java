@@ -90,6 +90,15 @@ public interface TestDefaults {
         return Map.of();
     }
 
+    /**
+     * Returns the settings that undo those defaults of the adapter that differ from the system's own, such as more
+     * frequent snapshots or a workaround. Real-time runs with {@code --keep-settings} apply those that the user has not
+     * set. None by default.
+     */
+    default Map<String, String> asReleasedSettings() {
+        return Map.of();
+    }
+
     /** Returns settings that enable the system's internal assertions. Some runs of a campaign apply them. */
     default Map<String, String> selfCheckSettings() {
         return Map.of();

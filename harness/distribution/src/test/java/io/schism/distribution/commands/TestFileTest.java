@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -201,12 +202,12 @@ class TestFileTest {
     }
 
     @Test
-    void targetedRunThatKeepsItsSettingsImpliesNone() {
+    void targetedRunThatKeepsItsSettingsOnlyRestoresTheDefaultsThatTheUserHasNotSet() {
         assertThat(new RunOptions()
-                        .with(given("--workload", "store", "--keep-settings"))
+                        .with(given("--workload", "store", "--keep-settings", "--set", "bootstrap=common"))
                         .build()
                         .impliedSettings())
-                .isEmpty();
+                .isEqualTo(Map.of("append", "composed"));
     }
 
     @Test

@@ -14,7 +14,7 @@
 - id: kraft-idle-leader
   reason: The active controller stays in office, but acknowledges no change
   leads-to: no-progress
-  versions: [4.4.0]
+  versions: [3.9.2, 4.4.0] # seen on 4.4.0; 3.9.2 has the same code
   match:
     - anomaly: no-progress (no write was served)
       matcher: idle-leader

@@ -29,6 +29,7 @@ import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.viewer.ViewerRecording;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -357,7 +358,10 @@ public final class Report {
                 ApplicationEvents.onlyApplicationFailed(result.observed().failures())
                         ? "the application"
                         : info.software();
-        return result.verdict() == Verdict.INVALID && evidence.any()
+        // A failure that awaits its trials makes the verdict unknown, and is still what the page is about.
+        boolean failed = result.verdict() == Verdict.INVALID
+                || result.findings().stream().anyMatch(finding -> finding.status() == Status.UNDECIDED);
+        return failed && evidence.any()
                 ? evidence.sections().get(0).title() + " in " + subject
                 : info.subject() + " on " + info.software();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.checkers.CheckResult;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.Results;
+import io.schism.results.spi.page.RunningMark;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
@@ -18,6 +19,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -103,6 +105,14 @@ class RunServerTest {
                 .contains("store 1.2, 3 nodes", "Change to &lt;300 ms/6 s&gt;.", "/runs/tune/20261206/tune.html")
                 .contains(">change<", "no result: still running, or interrupted", "/?all=true")
                 .doesNotContain("the canary", "20261201");
+        String page = "<html>\n<body>\n";
+        Files.writeString(campaign.resolve("summary.json"), "{\"verdict\":\"unknown\"}");
+        Files.writeString(
+                campaign.resolve("campaign.html"),
+                RunningMark.add(page, Instant.now().plusSeconds(3600)));
+        assertThat(get("/")).contains("chip running\">running<");
+        Files.writeString(campaign.resolve("campaign.html"), RunningMark.add(page, Instant.EPOCH));
+        assertThat(get("/")).contains("chip unknown\">unknown<").doesNotContain(">running<");
         Files.writeString(campaign.resolve("summary.json"), "{\"verdict\":\"valid\",\"reason\":\"all accepted\"}");
         assertThat(get("/")).contains("chip unknown\">valid<", "all accepted");
         assertThat(get("/?all=true")).contains("20261201");

@@ -261,7 +261,7 @@ public final class Judge {
         }
         Assessment.Result completeness = results.completeness();
         if (!allPass(findings)) {
-            return completeness.reason();
+            return firstRejected(findings).orElseThrow() + " (" + completeness.reason() + ")";
         }
         if (findings.stream().allMatch(finding -> finding.lead().comparison() instanceof ReferenceEvidence.OfLibrary)) {
             return "only the Raft library failed, not the application" + caveat(completeness);

@@ -97,8 +97,9 @@ public final class FromFile {
      *
      * @param image empty if it names none, or the test runs a local program
      * @param flags the first server's command line, without secrets
+     * @param settings the first server's settings, without secrets, names, addresses and paths
      */
-    public record Written(String system, Optional<String> image, List<String> flags) {}
+    public record Written(String system, Optional<String> image, List<String> flags, List<String> settings) {}
 
     /** Reads the file that a test names with {@code from}, without running any program. */
     public static Written peek(TestSpec test, Plugins plugins) {
@@ -116,7 +117,40 @@ public final class FromFile {
                         .filter(key -> key.syntax() == Syntax.FLAG
                                 && Secrets.seal(key.name(), key.value()).equals(key.value()))
                         .map(key -> "--" + key.name() + (key.value().isEmpty() ? "" : "=" + key.value()))
-                        .toList());
+                        .toList(),
+                from.settingsAsWritten(found));
+    }
+
+    /**
+     * Like {@link #resolve(TestSpec, Plugins, Consumer)}, without running any program or asking a container engine. The
+     * result thus lacks the file's settings, which are only reported, and its storage.
+     */
+    public static TestSpec preview(TestSpec test, Plugins plugins, Consumer<String> progress) {
+        FromFile from = new FromFile(test, plugins, progress, false);
+        Found found = from.find();
+        List<String> taken = new ArrayList<>();
+        Map<String, List<String>> dropped = new LinkedHashMap<>();
+        TestSpec cluster = from.cluster(found, taken, dropped);
+        from.report("took", Map.of("", taken));
+        from.report("settings", Map.of("", from.settingsAsWritten(found)));
+        from.report("dropped", dropped);
+        return cluster;
+    }
+
+    private List<String> settingsAsWritten(Found found) {
+        if (!(found.model instanceof ConfigurationImport importer)) {
+            return importTimeouts(found.model).taken();
+        }
+        return found.deployed.servers().stream()
+                .limit(1)
+                .flatMap(server -> server.keys().stream())
+                .filter(key -> importer.isSetting(key)
+                        && Secrets.seal(key.name(), key.value()).equals(key.value()))
+                .map(key -> (key.syntax() == ConfigurationImport.Syntax.FLAG ? "--" : "")
+                        + key.name()
+                        + (key.value().isEmpty() ? "" : "=" + key.value()))
+                .distinct()
+                .toList();
     }
 
     /**
@@ -174,18 +208,15 @@ public final class FromFile {
         }
     }
 
-    private Resolved resolve() {
-        Found found = find();
+    /** Returns the test with the system, the size, the image and the environment, and notes what it took and dropped. */
+    private TestSpec cluster(Found found, List<String> taken, Map<String, List<String>> dropped) {
         Optional<Integer> size = found.deployed.size().filter(members -> members > 1 && !test.has(TestKey.NODES));
         TestSpec resolved = test.without(TestKey.FROM)
                 .with(TestKey.SYSTEM, found.system.name())
                 .withDefault(TestKey.KEEP_SETTINGS, true)
                 .withOptional(TestKey.NODES, size);
-        List<String> taken = new ArrayList<>();
-        Map<String, List<String>> dropped = new LinkedHashMap<>();
         size.ifPresent(members -> taken.add(members + " members"));
-        Imported imported;
-        if (found.model instanceof ConfigurationImport importer) {
+        if (found.model instanceof ConfigurationImport) {
             Optional<String> image = found.deployed.image();
             Optional<String> obstacle = image.flatMap(any -> obstacleToImage());
             if (test.has(TestKey.IMAGE)
@@ -206,6 +237,17 @@ public final class FromFile {
                 resolved = resolved.withDefault(
                         TestKey.ENV, plugins.environmentForContainers().name());
             }
+        }
+        return resolved;
+    }
+
+    private Resolved resolve() {
+        Found found = find();
+        List<String> taken = new ArrayList<>();
+        Map<String, List<String>> dropped = new LinkedHashMap<>();
+        TestSpec resolved = cluster(found, taken, dropped);
+        Imported imported;
+        if (found.model instanceof ConfigurationImport importer) {
             imported = importServers(importer, found.deployed, resolved);
             List<String> storage = test.has(TestKey.STORAGE) ? List.of() : storage(importer, found, resolved, dropped);
             if (!storage.isEmpty() && lockStep) {

@@ -224,7 +224,7 @@ public final class RunConfiguration {
         return plan().map(effective::withPlan).orElse(effective);
     }
 
-    /** Returns those of the {@link #settings} that Schism has chosen for the faults. */
+    /** Returns those of the {@link #settings} that Schism has chosen for the faults, or for {@code --keep-settings}. */
     public Map<String, String> impliedSettings() {
         return impliedSettings;
     }

@@ -119,15 +119,18 @@ record RunDefaults(
 
     /**
      * Returns the settings that the faults call for and the test does not have. They depend on the seed and on the load
-     * of the machine. A cluster that Schism does not start has none, and neither does one with {@code --keep-settings}.
+     * of the machine. A cluster that Schism does not start has none, and one with {@code --keep-settings} only those
+     * that restore the system's own defaults.
      */
     Map<String, String> impliedSettings() {
-        if (containers.definedByUser() || test.has(TestKey.ENDPOINTS) || test.get(TestKey.KEEP_SETTINGS)) {
+        if (containers.definedByUser() || test.has(TestKey.ENDPOINTS)) {
             return Map.of();
         }
         Map<String, String> explicit = test.get(TestKey.SET);
         Map<String, String> implied = new TreeMap<>();
-        if (test.has(TestKey.PLAN)) {
+        if (test.get(TestKey.KEEP_SETTINGS)) {
+            implied.putAll(TestDefaults.of(system).asReleasedSettings());
+        } else if (test.has(TestKey.PLAN)) {
             if (test.get(TestKey.PLAN) instanceof FaultPlan.Reference plan) {
                 implied.putAll(TargetedSettings.ofReplay(system, Path.of(plan.location()), explicit));
             }

@@ -159,6 +159,12 @@ public final class EtcdProvider
     }
 
     @Override
+    public Map<String, String> asReleasedSettings() {
+        return Map.of(
+                EtcdSettings.SNAPSHOT_THRESHOLD.name(), "0", EtcdFlags.PROGRESS_INTERVAL, EtcdSettings.AS_RELEASED);
+    }
+
+    @Override
     public Map<String, String> shortTimeoutSettings(Duration electionTimeout) {
         return Map.of(
                 EtcdSettings.HEARTBEAT.name(), electionTimeout.toMillis() / 10 + "ms",

@@ -167,6 +167,11 @@ public final class KraftProvider
         return 3;
     }
 
+    @Override
+    public Map<String, String> asReleasedSettings() {
+        return KraftSettings.asReleased();
+    }
+
     /** A campaign that names no system should not download Kafka. */
     @Override
     public boolean inDefaultCampaign() {

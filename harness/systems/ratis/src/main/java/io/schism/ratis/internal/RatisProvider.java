@@ -182,6 +182,12 @@ public final class RatisProvider
         return RatisSettings.of(settings).get(RatisSettings.CLIENT) == RatisSettings.ClientMode.RATIS;
     }
 
+    /** Turns off the workarounds, which the user's own servers lack. */
+    @Override
+    public Map<String, String> asReleasedSettings() {
+        return Map.of(RatisSettings.APPEND.name(), "composed", RatisSettings.BOOTSTRAP.name(), "per-node");
+    }
+
     /** Makes snapshots frequent, and with them log rolls and purges. */
     @Override
     public Map<String, String> frequentSnapshotSettings() {

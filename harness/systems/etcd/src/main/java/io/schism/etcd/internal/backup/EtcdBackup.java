@@ -2,6 +2,7 @@ package io.schism.etcd.internal.backup;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.Settings;
+import io.schism.api.spi.system.UserData;
 import io.schism.api.system.SystemOptions;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Formats;
@@ -10,7 +11,6 @@ import io.schism.etcd.internal.admin.EtcdSnapshots;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.nemesis.FaultException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -51,12 +51,7 @@ public final class EtcdBackup {
      */
     public static Optional<EtcdBackup> of(SystemOptions options, Settings settings) {
         return options.data().map(file -> {
-            if (Files.isDirectory(file)) {
-                throw new UsageException("--data " + file + " is a directory; pass a snapshot, or a member/snap/db");
-            }
-            if (!Files.isReadable(file)) {
-                throw new UsageException("--data " + file + " does not exist or cannot be read; check the path");
-            }
+            UserData.requireReadable(file);
             if (settings.get(EtcdSettings.CLIENT) != EtcdSettings.Client.PINNED) {
                 throw new UsageException("--data needs Schism's own client, which keeps away from your keys; remove"
                         + " --set client=" + settings.text(EtcdSettings.CLIENT));

@@ -141,7 +141,7 @@ public final class EtcdImport {
         if (!version.atLeast(3, 6)) {
             settings.put(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "100000");
         } else if (!flags.containsKey("experimental-watch-progress-notify-interval")) {
-            settings.put("etcd.watch-progress-notify-interval", "10m");
+            settings.put(EtcdFlags.PROGRESS_INTERVAL, "10m");
         }
     }
 

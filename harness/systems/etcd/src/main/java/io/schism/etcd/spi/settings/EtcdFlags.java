@@ -7,7 +7,9 @@ import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdSettings.Tls;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -17,6 +19,9 @@ import java.util.stream.Stream;
 
 /** Builds a member's command line, and handles the differences in flags between etcd versions. */
 public final class EtcdFlags {
+    /** The setting for the interval of a watch's progress notifications, which Schism shortens unless it is given. */
+    public static final String PROGRESS_INTERVAL = "etcd.watch-progress-notify-interval";
+
     /** The initial cluster token. Restoring a snapshot must use the same token. */
     public static final String TOKEN = "schism";
 
@@ -95,7 +100,9 @@ public final class EtcdFlags {
                 && version.compareTo(FIRST_WITH_CATCH_UP) >= 0) {
             flags.add(translate(version, "--snapshot-catchup-entries=" + catchUpEntries));
         }
-        if (version.atLeast(3, 6) && EtcdSettings.clientsUseMembers(settings)) {
+        if (version.atLeast(3, 6)
+                && EtcdSettings.clientsUseMembers(settings)
+                && !settings.matching(EtcdSettings.NATIVE).containsKey(PROGRESS_INTERVAL)) {
             // The default of ten minutes is longer than most runs.
             flags.add("--watch-progress-notify-interval=250ms");
         }
@@ -115,7 +122,7 @@ public final class EtcdFlags {
                 flags.add(translate(version, "--compact-hash-check-time=" + checkMillis + "ms"));
             }
         }
-        settings.matching(EtcdSettings.NATIVE)
+        nativeSettings(settings)
                 .forEach((name, value) -> nativeFlag(version, name.substring(name.indexOf('.') + 1), value)
                         .ifPresent(flags::add));
         // The version can change during a run, so pass only the gates that this version supports.
@@ -132,10 +139,16 @@ public final class EtcdFlags {
         return omitted.isEmpty() ? flags : EtcdArgument.without(Set.copyOf(List.of(omitted.split(","))), flags);
     }
 
+    private static Map<String, String> nativeSettings(Settings settings) {
+        Map<String, String> given = new LinkedHashMap<>(settings.matching(EtcdSettings.NATIVE));
+        given.values().removeIf(EtcdSettings.AS_RELEASED::equals);
+        return given;
+    }
+
     /** Returns the flags and gates that the user has spelled out, before any translation. */
     public static List<EtcdArgument> asWritten(Settings settings) {
         List<String> words = new ArrayList<>();
-        settings.matching(EtcdSettings.NATIVE).forEach((setting, value) -> {
+        nativeSettings(settings).forEach((setting, value) -> {
             String name = setting.substring(setting.indexOf('.') + 1);
             words.add((Character.isUpperCase(name.charAt(0)) ? "--feature-gates=" : "--") + name + "=" + value);
         });

@@ -117,12 +117,18 @@ public final class EtcdSettings {
             "omit-flags",
             "",
             "Flags and feature gates that no member gets, such as `enable-v2,proxy`. A campaign lists those that a version rejects.");
+
+    /** The value of an {@code etcd.*} setting that passes no flag, and so leaves etcd its default. */
+    public static final String AS_RELEASED = "as-released";
+
     public static final Parameter<String> NATIVE = new Parameter<>(
             "etcd.*",
             "",
             "Any flag or feature gate of etcd, such as `etcd.max-wals=3` or `etcd.LeaseCheckpoint=true`. The seed varies some. Use `flag` for paths, hosts and other text.",
             "a number, a duration, or words with commas between them",
-            text -> Optional.of(text).filter(value -> value.matches("\\w+(,\\w+)*|(TLS)?\\d+\\.\\d+[a-z]{0,2}")));
+            text -> Optional.of(text)
+                    .filter(value ->
+                            value.equals(AS_RELEASED) || value.matches("\\w+(,\\w+)*|(TLS)?\\d+\\.\\d+[a-z]{0,2}")));
     public static final Parameter<Proxy> PROXY = Parameter.choice(
             "proxy",
             Proxy.NONE,

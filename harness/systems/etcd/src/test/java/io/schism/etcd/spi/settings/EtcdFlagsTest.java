@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.NodeConfig;
+import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.TestEtcd;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.nemesis.control.Node;
@@ -56,6 +57,12 @@ class EtcdFlagsTest {
         assertThat(flags("3.6.1", Map.of())).contains(flag);
         assertThat(flags("3.6.1", Map.of("proxy", "grpc"))).doesNotContain(flag);
         assertThat(flags("3.5.16", Map.of())).doesNotContain(flag);
+    }
+
+    @Test
+    void leavesEtcdItsDefaultsIfSettingsAreKept() {
+        assertThat(flags("3.6.1", new EtcdProvider().asReleasedSettings()))
+                .noneMatch(flag -> flag.contains("progress-notify") || flag.contains("snapshot-count"));
     }
 
     @Test

@@ -6,10 +6,14 @@ import io.schism.checkers.UsageException;
 import io.schism.kraft.internal.release.KafkaRelease;
 import io.schism.nemesis.plan.Parameter;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The values of {@code --set}, which are Kafka's own server properties. Immutable. */
 public final class KraftSettings {
@@ -29,9 +33,11 @@ public final class KraftSettings {
     private static final Parameter<String> OTHER =
             Parameter.text("*", "", "any other server property of the release, except its addresses and directories");
 
-    public static final List<Parameter<?>> ALL = List.of(
-            FETCH_TIMEOUT,
-            ELECTION_TIMEOUT,
+    /** The value that leaves a property to Kafka. */
+    private static final String AS_RELEASED = "as-released";
+
+    /** The properties whose defaults differ from Kafka's. */
+    private static final List<Parameter<?>> FREQUENT_SNAPSHOTS = List.of(
             Parameter.text(
                     "metadata.log.max.record.bytes.between.snapshots",
                     "16384",
@@ -42,8 +48,14 @@ public final class KraftSettings {
                     "the size above which log that a snapshot covers is deleted, so that a follower that lags must"
                             + " fetch the snapshot; Kafka's default is 100 MB"),
             Parameter.text(
-                    "metadata.log.segment.ms", "10000", "the age at which the log rolls; Kafka's default is 7 days"),
-            OTHER);
+                    "metadata.log.segment.ms", "10000", "the age at which the log rolls; Kafka's default is 7 days"));
+
+    public static final List<Parameter<?>> ALL = Stream.of(
+                    List.<Parameter<?>>of(FETCH_TIMEOUT, ELECTION_TIMEOUT),
+                    FREQUENT_SNAPSHOTS,
+                    List.<Parameter<?>>of(OTHER))
+            .flatMap(List::stream)
+            .toList();
 
     /** The properties that {@link ControllerLauncher} sets, and those that would override them. */
     private static final Set<String> MANAGED = Set.of(
@@ -75,7 +87,15 @@ public final class KraftSettings {
         overrides.keySet().stream().filter(MANAGED::contains).findFirst().ifPresent(name -> {
             throw new UsageException("the setting " + name + " is managed by Schism; remove it");
         });
-        return new KraftSettings(Settings.of(ALL, overrides).all());
+        Map<String, String> properties =
+                new LinkedHashMap<>(Settings.of(ALL, overrides).all());
+        properties.values().removeIf(AS_RELEASED::equals);
+        return new KraftSettings(properties);
+    }
+
+    /** Returns the settings under which Kafka has its own defaults. */
+    public static Map<String, String> asReleased() {
+        return FREQUENT_SNAPSHOTS.stream().collect(Collectors.toMap(Parameter::name, _ -> AS_RELEASED));
     }
 
     /**
@@ -97,9 +117,13 @@ public final class KraftSettings {
                                 .map(nearest -> "; did you mean " + nearest + "?")
                                 .orElse(""));
             }
-            defined.invalidReason(name, value).ifPresent(reason -> {
-                throw new UsageException("Kafka " + release.version() + " rejects the setting " + name + ": " + reason);
-            });
+            Optional.of(value)
+                    .filter(given -> !given.equals(AS_RELEASED))
+                    .flatMap(given -> defined.invalidReason(name, given))
+                    .ifPresent(reason -> {
+                        throw new UsageException(
+                                "Kafka " + release.version() + " rejects the setting " + name + ": " + reason);
+                    });
         });
         return settings;
     }

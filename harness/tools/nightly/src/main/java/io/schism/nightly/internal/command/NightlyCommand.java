@@ -209,7 +209,8 @@ public final class NightlyCommand extends Subcommand {
             return runOnKubernetes(directory, matrix, planOptions, accepted, limit);
         }
         if (list) {
-            CampaignSetup.preview(plugins(), directory, budget, matrix, planOptions, accepted, out::println)
+            CampaignSetup.preview(
+                            plugins(), directory, budget, matrix, planOptions, accepted, reproducers, out::println)
                     .forEach(out::println);
             out.flush();
             return ExitCode.VALID.number();

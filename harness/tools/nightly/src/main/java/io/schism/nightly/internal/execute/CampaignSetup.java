@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.execute;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -14,11 +15,13 @@ import io.schism.nightly.internal.plan.Matrix;
 import io.schism.nightly.internal.plan.MatrixFile;
 import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.Regressions;
 import io.schism.nightly.internal.plan.Rehearsals;
 import io.schism.nightly.internal.plan.StoredPlan;
 import io.schism.nightly.internal.plan.TargetResolver;
 import io.schism.nightly.internal.store.CampaignContents;
 import io.schism.nightly.internal.store.CampaignDirectory;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -141,7 +144,7 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, EarlierC
      * Describes what a campaign with these arguments would run. Writes nothing, executes no program that the matrix
      * names, and contacts none of its hosts.
      *
-     * @throws UsageException if the matrix is invalid
+     * @throws UsageException if the matrix, one of its files or a regression file is invalid
      */
     public static List<String> preview(
             Plugins plugins,
@@ -150,6 +153,7 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, EarlierC
             MatrixOptions matrix,
             PlanOptions planOptions,
             Baseline baseline,
+            Optional<Path> regressions,
             Consumer<String> progress) {
         long startNanos = System.nanoTime();
         CampaignSetup setup = of(
@@ -161,6 +165,11 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, EarlierC
                 TargetResolver::preview,
                 EarlierCampaigns::previewBefore,
                 progress);
+        regressions.filter(_ -> planOptions.shard() == 1).ifPresent(directory -> {
+            int replays = Regressions.plan(directory, plugins, setup.plan.targets(), progress)
+                    .size();
+            progress.accept(directory + ": " + Formats.count(replays, "replay") + " before the planned runs");
+        });
         TimeBudget time = setup.timeBudget(budget, System::nanoTime, startNanos);
         long runs = new RunSizer(time, setup.plan.targets()).estimateRuns(setup.directory.runs());
         CampaignPlan plan = new CampaignPlan(plugins, setup.plan);

@@ -75,16 +75,24 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
     }
 
     /** Returns the builds of a target as its keys suggest them, without running either; empty if it has no upgrade. */
-    static Optional<PinnedBuilds> assumed(TestSpec target, Consumer<String> progress) {
+    static Optional<PinnedBuilds> assumed(Plugins plugins, TestSpec target, Consumer<String> progress) {
+        Optional<String> ownImage =
+                target.has(TestKey.FROM) ? FromFile.peek(target, plugins).image() : Optional.empty();
         boolean ofFile = !target.has(buildKey(target)) && (target.has(TestKey.COMPOSE) || target.has(TestKey.FROM));
-        String tested = target.find(buildKey(target)).orElse(ofFile ? "the file's build" : "the default build");
-        return reference(target).filter(against -> !against.equals(tested)).map(against -> {
-            progress.accept("--list runs neither build, so it assumes that an upgrade leads from one to the other");
-            return PinnedBuilds.assumed(
-                    ofFile || (VersionOrder.isOlder(tested, against) && VersionOrder.isNumbered(against))
-                            ? new Upgrade(tested, against, "", Map.of(), "", "", 0, List.of())
-                            : new Upgrade(against, tested, "", Map.of(), "", "", 0, List.of()));
-        });
+        String tested = target.find(buildKey(target))
+                .or(() -> ownImage)
+                .orElse(ofFile ? "the file's build" : "the default build");
+        return reference(target)
+                .or(() -> ownImage.filter(_ -> !target.has(TestKey.AGAINST)))
+                .filter(against -> !against.equals(tested))
+                .map(against -> {
+                    progress.accept(
+                            "--list runs neither build, so it assumes that an upgrade leads from one to the other");
+                    return PinnedBuilds.assumed(
+                            ofFile || (VersionOrder.isOlder(tested, against) && VersionOrder.isNumbered(against))
+                                    ? new Upgrade(tested, against, "", Map.of(), "", "", 0, List.of())
+                                    : new Upgrade(against, tested, "", Map.of(), "", "", 0, List.of()));
+                });
     }
 
     private static Optional<String> imageOfCompose(Plugins plugins, TestSpec target, Consumer<String> progress) {

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.plan;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
+import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.core.spi.configuration.SettingOrigin;
@@ -271,12 +272,20 @@ public record CampaignTarget(
     List<KnownBug> bugsOfAnyVersion(Plugins plugins) {
         return options.find(TestKey.SYSTEM).flatMap(plugins::findSystem).stream()
                 .flatMap(system -> {
-                    Map<String, String> settings = Settings.of(system.parameters(), options.get(TestKey.SET))
+                    Map<String, String> settings = Settings.of(system.parameters(), commonSettings(system))
                             .all();
                     return KnownBugs.listedBy(system).stream()
                             .filter(bug -> bug.namesVersionsOrSettings() && bug.appliesTo(settings));
                 })
                 .toList();
+    }
+
+    /** Returns the settings that all of its real-time runs have. */
+    private Map<String, String> commonSettings(DatabaseProvider system) {
+        Map<String, String> settings =
+                new TreeMap<>(keepsSettings() ? TestDefaults.of(system).asReleasedSettings() : Map.of());
+        settings.putAll(options.get(TestKey.SET));
+        return settings;
     }
 
     /** Returns a test that runs on the reference. */

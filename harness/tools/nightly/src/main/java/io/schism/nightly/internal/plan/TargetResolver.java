@@ -104,14 +104,18 @@ public final class TargetResolver {
 
             boolean probe = trusted || !(entry.mayNameExecutables() || buildsImages(entry.environment()));
             check(matrix.plugins().system(entry.system()), entry, i, matrix.file(), probe);
+            TargetFiles.require(matrix, i);
             CampaignTarget target;
             try {
-                target = probe ? probedWithReference(i) : unprobed(entry);
+                target = probe
+                        ? probedWithReference(i)
+                        : unprobed(new Entry(TargetFiles.preview(matrix, i, progress), entry.weight()));
             } catch (EnvironmentException | InputException e) {
                 throw matrix.file().invalid(i, TestKey.ENV, String.valueOf(e.getMessage()));
             }
             if (!trusted) {
-                target = BuildPair.assumed(entry.test(), progress)
+                TestSpec written = entry.test().has(TestKey.FROM) ? new FromTarget(matrix, i).written() : entry.test();
+                target = BuildPair.assumed(matrix.plugins(), written, progress)
                         .map(target::with)
                         .orElse(target);
             }

@@ -6,6 +6,7 @@ import io.schism.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,12 +65,71 @@ class NightlyCommandTest {
     @Test
     void findsTheFilesOfAClusterBesideTheMatrixUnlessAnOptionNamesThem(@TempDir Path directory) throws IOException {
         Path matrix = Files.writeString(directory.resolve("nightly.yaml"), "{from: etcd.yaml, data: old.db}");
-        Files.writeString(directory.resolve("etcd.yaml"), "name: a");
+        Files.writeString(
+                directory.resolve("etcd.yaml"),
+                "name: a\ndata-dir: /data\nlisten-client-urls: http://127.0.0.1:2379\nheartbeat-interval: 100");
 
-        CommandRun run =
+        Files.createFile(directory.resolve("old.db"));
+        Files.createFile(directory.resolve("new.db"));
+
+        CommandRun run = CommandRun.of("nightly", "--matrix=" + matrix, "--list", "--runs=" + directory);
+        CommandRun overridden =
                 CommandRun.of("nightly", "--matrix=" + matrix, "--data=new.db", "--list", "--runs=" + directory);
 
-        assertThat(run.out()).as(run.err()).contains("--from " + directory.resolve("etcd.yaml"), "--data new.db");
+        assertThat(run.out())
+                .as(run.err())
+                .contains("--from " + directory.resolve("etcd.yaml"), "--data " + directory.resolve("old.db"));
+        assertThat(overridden.err()).contains("--data new.db does not exist");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --system=etcd --data=no.db         | --data no.db does not exist
+            --system=etcd --from=no.env        | cannot read no.env
+            --system=etcd --from=DIR/notes.txt | is no configuration of a server
+            --system=etcd --compose=no.yaml    | cannot read no.yaml
+            --system=etcd --baseline=no.yaml   | no.yaml
+            """)
+    void listRefusesAFileAsTheCampaignDoes(String options, String message, @TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("notes.txt"), "nothing");
+        String command = "nightly --runs=" + directory + " " + options.replace("DIR", directory.toString());
+
+        CommandRun listed = CommandRun.of((command + " --list").split(" "));
+        CommandRun real = CommandRun.of(command.split(" "));
+
+        assertThat(listed.err()).contains(message).hasLineCount(1).isEqualTo(real.err());
+        assertThat(listed.exit()).isEqualTo(64).isEqualTo(real.exit());
+    }
+
+    @Test
+    void listRefusesMissingRegressions(@TempDir Path directory) {
+        CommandRun run = CommandRun.of(
+                "nightly", "--system=etcd", "--binary=/b/etcd", "--regressions=none", "--list", "--runs=" + directory);
+
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains("is not a readable directory").hasLineCount(1);
+    }
+
+    @Test
+    void listsTheImageTheSettingsAndTheRehearsalsOfAFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("c.yaml"), """
+                services:
+                  etcd:
+                    image: corp/etcd:3.5.30
+                    command: etcd --unsafe-no-fsync --data-dir=/data
+                    environment: {ETCD_ROOT_PASSWORD: Zq81x}
+                """);
+
+        CommandRun from = CommandRun.of(
+                "nightly", "--from=" + file, "--against=corp/etcd:3.6.9", "--list", "--runs=" + directory);
+        CommandRun compose = CommandRun.of("nightly", "--compose=" + file, "--list", "--runs=" + directory);
+
+        assertThat(List.of(from, compose))
+                .allSatisfy(run -> assertThat(run.out())
+                        .as(run.err())
+                        .contains("image corp/etcd:3.5.30", "--env docker", "settings --unsafe-no-fsync")
+                        .doesNotContain("Zq81x"));
+        assertThat(from.out()).contains("from corp/etcd:3.5.30 to corp/etcd:3.6.9", "upgrade-without-faults");
     }
 
     @Test

@@ -261,6 +261,7 @@ class CampaignIT {
                         Plans.options(Optional.of(matrix)),
                         Plans.shard(1, 1),
                         Baseline.EMPTY,
+                        Optional.empty(),
                         lines::add))
                 .anyMatch(line -> line.startsWith("ratis 3.3.0, local: --system ratis"))
                 .anyMatch(line -> line.startsWith("  faults     kill (all"))
@@ -289,6 +290,7 @@ class CampaignIT {
                         Plans.options(Optional.of(matrix)),
                         Plans.shard(1, 1),
                         Baseline.EMPTY,
+                        Optional.empty(),
                         lines::add))
                 .anyMatch(line -> line.startsWith("etcd custom, local: "))
                 .anyMatch(line -> line.startsWith("ratis, ssh: "));
@@ -324,6 +326,7 @@ class CampaignIT {
                 Plans.options(Optional.of(Files.writeString(matrix, yaml))),
                 Plans.shard(1, 1),
                 Baseline.EMPTY,
+                Optional.empty(),
                 lines::add);
     }
 

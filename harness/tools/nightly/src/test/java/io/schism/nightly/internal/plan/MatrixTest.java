@@ -109,17 +109,18 @@ class MatrixTest {
     }
 
     @Test
-    void passesOptionsToRunsWithoutOpeningTheComposeFile() throws IOException {
-        Matrix matrix = read("targets: [{system: etcd, compose: absent.yaml, time-limit: 7s}]");
+    void passesOptionsToRunsWithoutStartingTheComposeFile(@TempDir Path files) throws IOException {
+        Path compose = Files.writeString(files.resolve("empty.yaml"), "services: {}");
+        Matrix matrix = read("targets: [{system: etcd, compose: " + compose + ", time-limit: 7s}]");
 
         CampaignTarget target = TargetResolver.preview(matrix, line -> {}).get(0);
 
-        assertThat(target.name()).isEqualTo("etcd, docker absent.yaml");
+        assertThat(target.name()).isEqualTo("etcd, docker empty.yaml");
         assertThat(target.faults()).contains("service:kill");
         assertThat(PlannedRun.of(matrix.plugins(), target, "register", List.of("kill"), 3)
                         .lengthenedFor(Duration.ofHours(8))
                         .arguments())
-                .containsSequence("--compose", "absent.yaml", "--time-limit", "7s")
+                .containsSequence("--compose", compose.toString(), "--time-limit", "7s")
                 .containsOnlyOnce("--time-limit")
                 .doesNotContain("--set");
     }

@@ -80,9 +80,10 @@ class RehearsalTest {
 
     @Test
     void listsTheRehearsalsWithoutRunningEitherBuild() {
-        Function<String, Optional<String>> listed = options -> BuildPair.assumed(TestSpec.parse(options), line -> {})
-                .map(PinnedBuilds::upgrade)
-                .map(Upgrade::describe);
+        Function<String, Optional<String>> listed =
+                options -> BuildPair.assumed(Plugins.installed(), TestSpec.parse(options), line -> {})
+                        .map(PinnedBuilds::upgrade)
+                        .map(Upgrade::describe);
 
         assertThat(listed.apply("--binary 3.6 --against 3.5")).contains("from 3.5 to 3.6");
         assertThat(listed.apply("--binary 3.5 --against 3.6")).contains("from 3.5 to 3.6");
