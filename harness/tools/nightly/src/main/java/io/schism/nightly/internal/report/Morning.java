@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  * Immutable.
  */
 final class Morning {
+    private static final int MAX_ACCEPTED = 2;
+
     private final CampaignAssessment assessed;
     private final Overview overview;
 
@@ -167,8 +169,16 @@ final class Morning {
         List<String> clauses = new ArrayList<>();
         List<FindingCard> accepted = assessed.accepted();
         if (!accepted.isEmpty()) {
-            clauses.add("it accepts "
-                    + accepted.getFirst().withCaveat(accepted.getFirst().id()) + more(accepted));
+            List<String> named = new ArrayList<>(accepted.stream()
+                    .limit(MAX_ACCEPTED)
+                    .map(kind -> kind.withCaveat(kind.id()) + " with "
+                            + Formats.count(kind.occurrences().violations(), "violation") + " in "
+                            + Formats.count(kind.occurrences().times(), "run"))
+                    .toList());
+            if (accepted.size() > MAX_ACCEPTED) {
+                named.add(accepted.size() - MAX_ACCEPTED + " more");
+            }
+            clauses.add("it accepts " + ScopeText.list(named, "and"));
         }
         // An expired entry sorts before an unused one.
         List<CampaignAssessment.StaleEntry> stale = assessed.staleEntries().stream()

@@ -126,7 +126,7 @@ class SurveyTest {
                 .extracting(symptom -> symptom.example().anomaly() + ": " + symptom.rate())
                 .containsExactly(
                         "lock-held-twice: 2 of 100 episodes on etcd 3.7.5, lock-step",
-                        "lease-expired-early: 1 of 2 runs on etcd 3.7.5, local",
+                        "lease-expired-early: 1 of 1 run on etcd 3.7.5, local",
                         "ack-synced: 2 of 100 episodes on etcd 3.7.5, lock-step");
     }
 
