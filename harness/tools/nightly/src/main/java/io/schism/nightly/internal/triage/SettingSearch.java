@@ -25,14 +25,14 @@ final class SettingSearch<S> {
     /** The p-value of 2 in 2 trials against 0 in 2. It suffices to tell the user what to change. */
     static final double TO_NAME = 0.17;
 
-    /** The p-value of 3 in 3 trials against 0 in 3. It is needed to excuse harm. */
-    static final double TO_EXCUSE = 0.051;
+    /** The p-value of 3 in 3 trials against 0 in 3. It is needed to change the verdict. */
+    static final double TO_DECIDE = 0.051;
 
     /** How often the run is repeated as it was, before the failure counts as too rare. */
     private static final int ATTEMPTS = 3;
 
-    /** The most trials on each side that may confirm a setting. */
-    private static final int MAX_CONFIRMATIONS = 6;
+    /** How often a failure may be absent with the settings that it seems to need, before it counts as too rare. */
+    private static final int MAX_MISSES = 1;
 
     /** How many trials of the same settings may be inconclusive. */
     private static final int MAX_INCONCLUSIVE = 2;
@@ -92,6 +92,14 @@ final class SettingSearch<S> {
         List<S> needed = new ArrayList<>();
         List<S> candidates = showing;
         while (!candidates.isEmpty() && !shows(needed)) {
+            List<S> both = Stream.concat(candidates.stream(), needed.stream()).toList();
+            if (!needed.isEmpty()) {
+                // A rare failure makes every setting look needed, and each round costs several trials.
+                play(both);
+                if (exactly(both).passed() > 0) {
+                    return both;
+                }
+            }
             int absent = 0;
             int present = candidates.size();
             while (present - absent > 1) {
@@ -114,23 +122,22 @@ final class SettingSearch<S> {
             return new Answer<>(Outcome.NEEDS_NONE, List.of(), with(all), tally(Set::isEmpty));
         }
         List<S> needed = new ArrayList<>();
-        boolean rare = false;
         for (S setting : kept) {
             List<S> others =
                     kept.stream().filter(other -> !other.equals(setting)).toList();
             alternate(kept, others);
             if (exactly(others).failed() > 0) {
                 return confirm(others);
+            } else if (exactly(kept).passed() > MAX_MISSES) {
+                return unnamed(Outcome.TOO_RARE, kept);
             }
+            // Otherwise, the trials were inconclusive, as when the cluster does not start without this setting.
             if (differ(kept, others)) {
                 needed.add(setting);
-            } else {
-                // A cluster that does not start without a setting says nothing about it.
-                rare |= !isHopeless(others) && !isHopeless(kept);
             }
         }
         if (needed.isEmpty() || outOfTime) {
-            return unnamed(rare ? Outcome.TOO_RARE : Outcome.INCONCLUSIVE, kept);
+            return unnamed(Outcome.INCONCLUSIVE, kept);
         }
         return new Answer<>(Outcome.NEEDS_OWN, needed, with(kept), tally(set -> !set.containsAll(needed)));
     }
@@ -140,19 +147,23 @@ final class SettingSearch<S> {
         while (!outOfTime
                 && !differ(kept, others)
                 && exactly(others).failed() == 0
-                && exactly(others).played() < MAX_CONFIRMATIONS
+                && exactly(kept).passed() <= MAX_MISSES
                 && !isHopeless(kept)
                 && !isHopeless(others)) {
-            play(exactly(others).played() < with(kept).played() ? others : kept);
+            play(exactly(others).played() < exactly(kept).played() ? others : kept);
         }
     }
 
+    /** Leaves out the trials of larger sets, which the bisection has selected because they failed. */
     private boolean differ(List<S> kept, List<S> others) {
-        Trials with = with(kept);
+        Trials with = exactly(kept);
         Trials without = exactly(others);
+        // Each further setting is another chance of blaming one by accident, and so is each miss.
+        double level = significance / kept.size() / (1 + 3 * with.passed());
         return with.failed() >= 2
+                && with.passed() <= MAX_MISSES
                 && without.played() >= 2
-                && StatusRule.pValue(new ReferenceEvidence.Sampled(with, without, false, 1)) <= significance;
+                && StatusRule.pValue(new ReferenceEvidence.Sampled(with, without, false, 1)) <= level;
     }
 
     private Answer<S> unnamed(Outcome outcome, List<S> kept) {

@@ -4,6 +4,7 @@ import io.schism.base.InputException;
 import io.schism.core.spi.options.OwnSettings.Setting;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.replay.RecordedIncident;
 import io.schism.nightly.internal.replay.RecordedIncident.Selection;
 import io.schism.nightly.internal.replay.RunReplay;
@@ -18,6 +19,7 @@ import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence.OfSettings;
 import io.schism.results.spi.verdict.ReferenceEvidence.OfSettings.Outcome;
+import io.schism.results.spi.verdict.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,7 +92,7 @@ final class SettingTrials {
                             List.of(added),
                             kept -> playVaried(added, varied.keySet(), !kept.isEmpty()),
                             hasTime,
-                            SettingSearch.TO_EXCUSE)
+                            SettingSearch.TO_DECIDE)
                     .run(List.of());
             if (answer.outcome() == Outcome.NEEDS_OWN) {
                 return evidence(Outcome.NEEDS_VARIED, true, answer);
@@ -98,7 +100,10 @@ final class SettingTrials {
                 return evidence(answer.outcome(), true, answer);
             }
         }
-        SettingSearch.Answer<Setting> answer = new SettingSearch<>(own, this::playOwn, hasTime, SettingSearch.TO_NAME)
+        boolean failedAnyway = subject.run().failures().stream()
+                .anyMatch(failure -> StatusRule.of(failure.comparison()) == Status.NEW);
+        double significance = failedAnyway ? SettingSearch.TO_NAME : SettingSearch.TO_DECIDE;
+        SettingSearch.Answer<Setting> answer = new SettingSearch<>(own, this::playOwn, hasTime, significance)
                 .run(own.stream()
                         .filter(setting -> suspects.stream()
                                 .flatMap(bug -> bug.settingNames().stream())

@@ -76,9 +76,11 @@ class OwnClusterCampaignTest {
 
     @Test
     void defectThatASettingExposesIsAKnownBug() {
-        campaign.settings = Map.of("proxy", "grpc");
+        campaign.system = "ratis";
+        campaign.version = "3.3.0";
+        campaign.settings = Map.of("append", "composed");
 
-        assertThat(campaign.run(_ -> List.of(STALE.causedBy("grpc-proxy-lost-backlog")))
+        assertThat(campaign.run(_ -> List.of(LOST.causedBy("ratis-composed-appends")))
                         .status())
                 .isEqualTo("accepted");
     }
@@ -147,7 +149,7 @@ class OwnClusterCampaignTest {
         }
         assertThat(campaign.count(Kind.ON_BUILD))
                 .as("one series, whose first guess is right")
-                .isEqualTo(4);
+                .isEqualTo(6);
         assertThat(campaign.calls.get(1).kind())
                 .as("trials precede further runs")
                 .isEqualTo(Kind.ON_BUILD);

@@ -19,12 +19,12 @@ class SettingSearchTest {
     private int maxTrials = 100;
 
     @Test
-    void findsEachOfTenSettingsInAtMostNineTrials() {
+    void findsEachOfTenSettingsInAtMostTenTrials() {
         for (int culprit : TEN) {
             trials = 0;
             assertThat(search(kept -> kept.contains(culprit), List.of()).needed())
                     .containsExactly(culprit);
-            assertThat(trials).isLessThanOrEqualTo(9);
+            assertThat(trials).isLessThanOrEqualTo(10);
         }
     }
 
@@ -72,7 +72,9 @@ class SettingSearchTest {
                     .filter(_ ->
                             search(_ -> random.nextDouble() < rate, List.of()).outcome() == Outcome.NEEDS_OWN)
                     .count();
-            assertThat(blamed).as("at a rate of %s", rate).isLessThan(50);
+            assertThat(blamed)
+                    .as("at a rate of %s", rate)
+                    .isLessThan(100); // two trials each way leave 1 in 16 at a rate of 0.5
         }
     }
 
