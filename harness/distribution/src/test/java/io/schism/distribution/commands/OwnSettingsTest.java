@@ -39,6 +39,15 @@ class OwnSettingsTest {
     }
 
     @Test
+    void replayTakesNoRemovalFromARecording() {
+        TestSpec recorded =
+                TestSpec.parse("--system etcd --without variable:GUARD").untrusted();
+
+        assertThat(recorded.get(TestKey.WITHOUT)).isEmpty();
+        assertThat(recorded.get(TestKey.NEEDS)).containsExactly("without");
+    }
+
+    @Test
     void composeOptionTakesTheDerivedSettingsWithIt() {
         TestSpec target = TestSpec.parse("--system etcd --set election-timeout=2s --set read=serializable");
         OwnSettings own = OwnSettings.of(

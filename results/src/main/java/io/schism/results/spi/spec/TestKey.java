@@ -56,7 +56,7 @@ public final class TestKey<T> {
     public static final TestKey<List<String>> WITHOUT = key(Section.CLUSTER, "without", ValueTypes.NAMES)
             .label("LIST")
             .byDefault(List.of())
-            .withTraits(Trait.HIDDEN)
+            .withTraits(Trait.HIDDEN, Trait.EXTERNAL)
             .declare("The user's settings that a trial leaves out: set:NAME of a recording, and variable:NAME or "
                     + "flag:NAME of a Compose file.");
 
@@ -356,7 +356,7 @@ public final class TestKey<T> {
         COMMON,
         /** Schism passes it to its own runs, and no help shows it. */
         HIDDEN,
-        /** It can name a program, a file, an image or a host, so a replay takes it only from the user. */
+        /** It can name a program, a file, an image or a host, or alter the user's, so a replay takes it only from the user. */
         EXTERNAL,
         /** It controls the harness's own resources and files, so a replay does not repeat it. */
         OPERATIONAL

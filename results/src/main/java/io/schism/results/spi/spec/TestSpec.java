@@ -262,7 +262,8 @@ public final class TestSpec {
 
     /**
      * Returns a copy with the values of another test, as options override a file. Settings are merged by name, apart
-     * from those that the other test is {@linkplain TestKey#WITHOUT without}. A plan replaces all other keys about faults, and {@code faults}, {@code scenarios} and {@code plan} replace each other.
+     * from those that the other test is {@linkplain TestKey#WITHOUT without}. A plan replaces all other keys about
+     * faults, and {@code faults}, {@code scenarios} and {@code plan} replace each other.
      */
     public TestSpec overriddenBy(TestSpec overrides) {
         TestSpec kept = this;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  */
 public final class StructuralSettings {
     private static final Pattern SECURITY = Pattern.compile(
-            "\\b(tls|ssl|sasl|jaas|certs?|acls?|security|auth(enticat\\w+|oriz\\w+)?|passw\\w+|secrets?|credentials?)\\b");
+            "\\b(m?tls|ssl|ciphers?|sasl|jaas|certs?|acls?|security|auth(enticat\\w+|oriz\\w+)?|passw\\w+|secrets?|credentials?)\\b");
 
     private static final Pattern IDENTITY = Pattern.compile(
             "\\b(id|name|host|port|url|addr|address|addresse|dir|directory|path|file|user|token|role|listener|peer|prefix)s?$");
@@ -22,13 +22,19 @@ public final class StructuralSettings {
 
     /** Returns whether a flag, a variable or a key is one of them, or holds a secret. */
     public static boolean include(String name, String value) {
-        String words = name.replaceAll("([a-z])([A-Z])", "$1 $2")
-                .toLowerCase(Locale.ROOT)
-                .replace('_', ' ');
-        return SECURITY.matcher(words).find()
+        String words = words(name);
+        // A value that is made of flags has the names that matter.
+        return SECURITY.matcher(value.startsWith("-") ? words + " " + words(value) : words)
+                        .find()
                 || IDENTITY.matcher(words).find()
                 || namesPlace(value)
                 || Secrets.variablesIn(Secrets.mask(value)).findAny().isPresent();
+    }
+
+    private static String words(String name) {
+        return name.replaceAll("([a-z])([A-Z])", "$1 $2")
+                .toLowerCase(Locale.ROOT)
+                .replace('_', ' ');
     }
 
     /** Returns whether a value leads to a file or a host. */

@@ -25,7 +25,8 @@ class SharedOptionsTest {
     @Test
     void offersOnlyWhatTheNodesShareAndWhatNamesNothing() throws IOException {
         String shared =
-                "SYNC: never, LEADER: a, DB_ROOT_PASSWORD: shared-7f3a, TLS_MODE: strict, LOGS: /logs, CLUSTER_ID: x7";
+                "SYNC: never, LEADER: a, DB_ROOT_PASSWORD: shared-7f3a, TLS_MODE: strict, LOGS: /logs, CLUSTER_ID: x7,"
+                        + " CIPHER_SUITES: strong, JAVA_OPTS: -Djdk.tls.disabledAlgorithms=RC4";
 
         NodeOptions options = options("""
                 services:
