@@ -42,6 +42,8 @@ public sealed interface ReferenceEvidence {
 
             /** The failure did not recur often enough to tell. */
             TOO_RARE,
+
+            /** It needs none of the settings that a trial can do without. */
             NEEDS_NONE,
 
             /** It needs settings of the user. */
@@ -104,7 +106,9 @@ public sealed interface ReferenceEvidence {
                 case INCONCLUSIVE -> "the trials were inconclusive, so it is unknown whether it needs a setting";
                 case TOO_RARE ->
                     "it recurred in " + with.describe() + " trials, too rarely to tell whether it needs a setting";
-                case NEEDS_NONE -> "it needs no setting: it recurred in " + without.describe() + " trials without them";
+                case NEEDS_NONE ->
+                    "it recurred in " + without.describe() + " trials with fewer settings; those that differ among the"
+                            + " members, and names, paths and TLS, stayed and may still cause it";
                 case NEEDS_OWN -> rates;
                 case NEEDS_VARIED -> "it needs a setting that only Schism uses: " + rates;
             };

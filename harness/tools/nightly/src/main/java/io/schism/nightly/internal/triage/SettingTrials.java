@@ -43,6 +43,10 @@ final class SettingTrials {
     private final OwnCluster cluster;
     private final ReferenceTrials.Context context;
     private final TestSpec test;
+
+    /** The settings that only Schism has given to the run. */
+    private final Map<String, String> varied;
+
     private final List<Failure> furtherHarm = new ArrayList<>();
 
     /**
@@ -61,6 +65,7 @@ final class SettingTrials {
         this.symptom = symptom;
         this.cluster = cluster;
         this.context = context;
+        this.varied = cluster.varied(subject.run(), symptom);
         RecordedIncident incident = subject.incident();
         RunReproducer part = incident.part(Selection.of(incident.faultsBeforeViolation()));
         part.validate(options);
@@ -84,13 +89,12 @@ final class SettingTrials {
      */
     OfSettings run(boolean counts, List<KnownBug> suspects, BooleanSupplier hasTime) {
         List<Setting> own = cluster.settings().all();
-        Map<String, String> varied = counts ? cluster.varied(subject.run(), symptom) : Map.of();
-        if (!varied.isEmpty()) {
+        if (counts && !varied.isEmpty()) {
             Setting added = new Setting(
                     "", varied.entrySet().stream().map(String::valueOf).collect(Collectors.joining(", ")), "");
             SettingSearch.Answer<Setting> answer = new SettingSearch<>(
                             List.of(added),
-                            kept -> playVaried(added, varied.keySet(), !kept.isEmpty()),
+                            kept -> playVaried(added, !kept.isEmpty()),
                             hasTime,
                             SettingSearch.TO_DECIDE)
                     .run(List.of());
@@ -134,11 +138,8 @@ final class SettingTrials {
                 answer.without());
     }
 
-    private Replayer.Finding playVaried(Setting added, Set<String> names, boolean kept) {
-        return play(
-                (kept ? "with " : "without ") + added.spelling(),
-                kept ? test : ReferenceBuild.without(names, test),
-                !kept);
+    private Replayer.Finding playVaried(Setting added, boolean kept) {
+        return play((kept ? "with " : "without ") + added.spelling(), kept ? test : usersTest(), !kept);
     }
 
     private Replayer.Finding playOwn(Set<Setting> kept) {
@@ -154,8 +155,13 @@ final class SettingTrials {
                                 .collect(Collectors.joining(", ", "with only ", ""));
         return play(
                 label,
-                removed.isEmpty() ? test : cluster.settings().without(test, removed),
-                removed.isEmpty() && cluster.varied(subject.run(), symptom).isEmpty());
+                removed.isEmpty() ? usersTest() : cluster.settings().without(usersTest(), removed),
+                removed.isEmpty());
+    }
+
+    /** A setting of the user is not to blame for what it does only beside one that Schism has added. */
+    private TestSpec usersTest() {
+        return ReferenceBuild.without(varied.keySet(), test);
     }
 
     /** Plays a trial. If it has exactly the user's settings, any harm in it counts. */

@@ -93,14 +93,16 @@ class OwnClusterCampaignTest {
     }
 
     @Test
-    void harmThatNeedsNoSettingSaysSo() {
+    void harmThatRecursWithFewerSettingsDoesNotClearThoseThatStayed() {
         withUnsafeSettings();
 
         CampaignReport report = campaign.run(_ -> List.of(LOST));
 
         assertThat(report.assessed().regressions()).singleElement().satisfies(card -> {
             assertThat(card.ownCause()).isEmpty();
-            assertThat(card.comparison()).startsWith("it needs no setting");
+            assertThat(card.comparison())
+                    .contains("with fewer settings", "differ among the members")
+                    .doesNotContain("no setting");
         });
         assertThat(campaign.count(Kind.ON_REFERENCE)).isZero();
     }
@@ -216,6 +218,20 @@ class OwnClusterCampaignTest {
         assertThat(campaign.run(call -> verifies(call) && call.kind() == Kind.PLANNED ? List.of(CRASH) : List.of())
                         .status())
                 .isEqualTo("invalid");
+    }
+
+    @Test
+    void ownSettingIsNotBlamedForWhatAlsoNeedsOneOfSchism() {
+        campaign.settings = Map.of("etcd.max-wals", "3");
+        campaign.plannedRuns = 12;
+
+        CampaignReport report = campaign.run(
+                call -> verifies(call) && call.test().get(TestKey.SET).containsKey("etcd.max-wals")
+                        ? List.of(TERM)
+                        : List.of());
+
+        assertThat(campaign.count(Kind.ON_BUILD)).isPositive();
+        assertThat(report.assessed().rejected()).isEmpty();
     }
 
     @Test
