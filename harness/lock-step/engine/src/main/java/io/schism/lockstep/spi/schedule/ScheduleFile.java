@@ -195,11 +195,6 @@ public record ScheduleFile(
                                 .toList());
     }
 
-    /** Returns a copy with these settings in place of its own. */
-    public ScheduleFile withSettings(Map<String, String> settings) {
-        return new ScheduleFile(system, shape.withSettings(settings), lines, old, shows, substitutions);
-    }
-
     private static final class Parser {
         private final Map<String, String> settings = new LinkedHashMap<>();
         private final List<Line> lines = new ArrayList<>();

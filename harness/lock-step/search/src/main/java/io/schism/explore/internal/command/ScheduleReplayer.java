@@ -70,20 +70,12 @@ public final class ScheduleReplayer implements Replayer {
     private static Recording recording(ScheduleFile schedule, TestSpec test, Options options) {
         // A schedule starts no container, so it is always confined. Its nodes always keep their data.
         List<TestKey<?>> unsupported = options.overrides()
-                .without(TestKey.SET, TestKey.WITHOUT, TestKey.TARGET_NAME, TestKey.CONFINE, TestKey.STORAGE)
+                .without(TestKey.SET, TestKey.TARGET_NAME, TestKey.CONFINE, TestKey.STORAGE)
                 .keys();
         if (!unsupported.isEmpty()) {
             throw new UsageException("a schedule takes no " + unsupported.get(0).option() + "; remove it");
         }
-        TestSpec removal = options.overrides().only(TestKey.WITHOUT::equals);
-        Map<String, String> settings = TestSpec.EMPTY
-                .withSettings(schedule.shape().settings())
-                .overriddenBy(removal)
-                .get(TestKey.SET);
-        return new RecordedSchedule(
-                removal.has(TestKey.WITHOUT) ? schedule.withSettings(settings) : schedule,
-                test.overriddenBy(removal).without(TestKey.WITHOUT),
-                options.withOverrides(options.overrides().without(TestKey.WITHOUT)));
+        return new RecordedSchedule(schedule, test, options);
     }
 
     /** Returns the text of a file, of the reproducer of a run, or of the schedule of a known bug. */

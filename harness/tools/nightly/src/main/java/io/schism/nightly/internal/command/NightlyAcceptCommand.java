@@ -96,12 +96,16 @@ final class NightlyAcceptCommand extends Subcommand {
             throw new UsageException("--max-violations (" + maxViolations.orElseThrow() + ") must be at least 1");
         }
         Map<String, String> known = knownFailures();
-        ids = ids.stream()
-                .flatMap(id -> Stream.concat(Stream.of(id), sameCard(id).stream()))
-                .distinct()
-                .toList();
         try {
             Baseline present = new Baseline(Files.exists(baseline) ? BaselineFile.read(baseline) : List.of());
+            // An entry changes only if the user names it.
+            ids = ids.stream()
+                    .flatMap(id -> Stream.concat(
+                            Stream.of(id),
+                            sameCard(id).stream()
+                                    .filter(other -> present.find(other).isEmpty())))
+                    .distinct()
+                    .toList();
             List<KnownBug> entries = ids.stream()
                     .map(id -> entry(present, id, known.getOrDefault(id, "")))
                     .toList();

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.triage;
 
 import io.schism.checkers.history.MalformedHistoryException;
+import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.core.spi.options.OwnSettings;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.plan.CampaignTarget;
@@ -24,8 +25,8 @@ import java.util.Optional;
 
 /**
  * Says which failures count on a target that is {@linkplain CampaignTarget#comparesBuilds compared with no other
- * build}, before any trial. Harm to a client counts, and so does what a setting of the user is documented to cause.
- * Immutable.
+ * build}, before any trial. Harm to a client counts. So do an acknowledgment before its sync, and what a setting of the
+ * user is documented to cause. Immutable.
  */
 final class OwnCluster {
     private final CampaignTarget target;
@@ -50,7 +51,8 @@ final class OwnCluster {
         boolean counts = !isUnchanged(run)
                 || decision.failures().stream()
                         .anyMatch(failure ->
-                                counts(failure, Diagnoses.of(run, failure).needs(), recognitionExcuses));
+                                counts(failure, Diagnoses.of(run, failure).needs(), recognitionExcuses)
+                                        || acknowledgesUnsynced(failure));
         if (!counts && decision.explained()) {
             return new ReferenceEvidence.SameBuild();
         }
@@ -94,6 +96,11 @@ final class OwnCluster {
             return !entry.get().replacesRule() && needs.ownSettings();
         }
         return !(recognitionExcuses && entry.isPresent()) && ClientHarm.of(failure.anomaly()) != ClientHarm.NONE;
+    }
+
+    /** Trials cannot remove what only one member has, so they must not be needed to tell that it skips its syncs. */
+    private static boolean acknowledgesUnsynced(Failure failure) {
+        return failure.bug().isEmpty() && failure.anomaly().id().equals(RaftRule.ACK_SYNCED.id());
     }
 
     /** Returns what the deployment declares for the first data directory that a run has lost. */

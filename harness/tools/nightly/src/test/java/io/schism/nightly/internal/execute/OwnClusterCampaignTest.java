@@ -93,6 +93,13 @@ class OwnClusterCampaignTest {
     }
 
     @Test
+    void unsyncedAcknowledgmentCountsAlthoughNoTrialRemovesItsCause() {
+        withUnsafeSettings();
+
+        assertThat(campaign.run(_ -> List.of(ACK)).verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
     void harmThatRecursWithFewerSettingsDoesNotClearThoseThatStayed() {
         withUnsafeSettings();
 
@@ -151,7 +158,7 @@ class OwnClusterCampaignTest {
         }
         assertThat(campaign.count(Kind.ON_BUILD))
                 .as("one series, whose first guess is right")
-                .isEqualTo(6);
+                .isEqualTo(4);
         assertThat(campaign.calls.get(1).kind())
                 .as("trials precede further runs")
                 .isEqualTo(Kind.ON_BUILD);
