@@ -98,6 +98,9 @@ public sealed interface RaftEvent {
     /** A member lost power. Those of its writes that survived are durable. */
     record PowerLost(long time, String member) implements RaftEvent {}
 
+    /** A file operation of a member failed. That excuses nothing: what the member sends still binds it. */
+    record IoFailed(long time, String member) implements RaftEvent {}
+
     /** The data of a stopped member was deleted or corrupted, so its earlier messages no longer bind it. */
     record DataLost(long time, String member) implements RaftEvent {}
 

@@ -36,6 +36,7 @@ final class DurabilityRules {
                     sent,
                     new Proof()
                             .fact("rejection", message.rejected())
+                            .fact("afterIoError", member.adoption.failedFor(message.term()))
                             .fact(
                                     "candidateHeartbeat",
                                     message.type() == MessageType.HEARTBEAT_RESPONSE

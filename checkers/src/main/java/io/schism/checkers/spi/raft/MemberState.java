@@ -22,6 +22,9 @@ final class MemberState {
     /** The appends that the current process has received. */
     ReceivedAppends appends = new ReceivedAppends();
 
+    /** How the current process has learned of new terms. */
+    TermAdoption adoption = new TermAdoption();
+
     @Nullable Traced powerLoss;
 
     /** Whether the member has sent a message, or a leader has reported it as a voter. */

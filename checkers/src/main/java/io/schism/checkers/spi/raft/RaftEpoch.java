@@ -7,6 +7,7 @@ import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
+import io.schism.checkers.raft.RaftEvent.IoFailed;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Started;
@@ -96,6 +97,7 @@ final class RaftEpoch {
                 MemberState member = logs.member(start.member());
                 member.start = member.incarnation++ == 0 ? null : traced;
                 member.appends = new ReceivedAppends();
+                member.adoption = new TermAdoption();
 
                 member.disk.restart();
             }
@@ -104,6 +106,7 @@ final class RaftEpoch {
                 member.powerLoss = traced;
                 member.disk.losePower();
             }
+            case IoFailed error -> logs.member(error.member()).adoption.failIo();
             case DataLost loss -> loseData(loss.member());
             case Bootstrapped _, Gap _ -> {}
         }
@@ -236,6 +239,7 @@ final class RaftEpoch {
             }
         }
         MemberState receiver = logs.member(message.to());
+        receiver.adoption.receive(message);
         message.entries().forEach(receiver.disk::offer);
         if (message.type() == MessageType.SNAPSHOT) {
             receiver.snapshot = traced;

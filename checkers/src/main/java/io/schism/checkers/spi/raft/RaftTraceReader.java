@@ -13,6 +13,7 @@ import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.HardState;
+import io.schism.checkers.raft.RaftEvent.IoFailed;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Started;
@@ -145,6 +146,7 @@ public final class RaftTraceReader {
             case "synced" -> new Synced(time, line.text("member"), line.number("file"));
             case "started" -> new Started(time, line.text("member"));
             case "power-lost" -> new PowerLost(time, line.text("member"));
+            case "io-failed" -> new IoFailed(time, line.text("member"));
             case "data-lost" -> new DataLost(time, line.text("member"));
             case "gap" -> new Gap(time, line.text("reason"));
             default -> throw new IllegalArgumentException("unknown event " + event);

@@ -8,6 +8,7 @@ import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.HardState;
+import io.schism.checkers.raft.RaftEvent.IoFailed;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Started;
@@ -65,6 +66,7 @@ public final class RaftTraceWriter implements AutoCloseable {
             }
             case Started start -> local("started", start.member());
             case PowerLost loss -> local("power-lost", loss.member());
+            case IoFailed error -> local("io-failed", error.member());
             case DataLost loss -> local("data-lost", loss.member());
             case Gap gap -> {
                 json.writeStringProperty("event", "gap");

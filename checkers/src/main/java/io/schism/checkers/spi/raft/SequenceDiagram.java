@@ -9,6 +9,7 @@ import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.HardState;
+import io.schism.checkers.raft.RaftEvent.IoFailed;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Started;
@@ -52,7 +53,8 @@ public final class SequenceDiagram {
                 }
                 case Started start -> local(event, start.member(), "restart");
                 case PowerLost loss -> local(event, loss.member(), "power failure");
-                case Bootstrapped _, DataLost _, Gap _ -> throw new IllegalArgumentException("no rule cites " + event);
+                case Bootstrapped _, DataLost _, IoFailed _, Gap _ ->
+                    throw new IllegalArgumentException("no rule cites " + event);
             };
         }
 

@@ -8,6 +8,7 @@ import static io.schism.checkers.spi.raft.RaftScript.heartbeat;
 import static io.schism.checkers.spi.raft.RaftScript.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.raft.RaftEvent.IoFailed;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
@@ -244,6 +245,31 @@ final class FactsTest {
                 .sync("b")
                 .write("b", 2, vote, 0)
                 .send(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "a", 2));
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "receive fail,         2, term-synced afterIoError",
+        "receive fail receive, 2, term-synced afterIoError",
+        "receive,              2, term-synced",
+        "fail receive,         2, term-synced",
+        "receive receive fail, 2, term-synced",
+        "receive other,        2, term-synced",
+        "receive fail restart, 2, term-synced",
+        "receive fail,         3, term-synced"
+    })
+    void ioErrorExplainsOnlyTheTermThatTheProcessWasAdopting(String steps, long sent, String expected) {
+        RaftScript script = new RaftScript().write("b", 1, "", 0).sync("b");
+        for (String step : steps.split(" ")) {
+            switch (step) {
+                case "receive" -> script.pass(campaign("a", "b", 2, 0, 0));
+                case "restart" -> script.start("b");
+                default -> script.add(new IoFailed(script.now(), step.equals("fail") ? "b" : "c"));
+            }
+        }
+        script.send(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "a", sent));
 
         assertThat(script.facts()).containsExactly(expected);
     }

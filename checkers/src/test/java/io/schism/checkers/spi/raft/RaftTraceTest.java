@@ -10,6 +10,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
+import io.schism.checkers.raft.RaftEvent.IoFailed;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Written;
@@ -48,6 +49,7 @@ final class RaftTraceTest {
                         new Quorums(Changes.ON_APPLY, Map.of(5, 4), Map.of(4, 2, 5, 2)),
                         new Dialect(true, List.of("ack-kept")))
                 .add(new PowerLost(1, "a"))
+                .add(new IoFailed(1, "a"))
                 .add(new DataLost(2, "b"))
                 .add(new Gap(3, "\"why\"\n"))
                 .add(new Written(

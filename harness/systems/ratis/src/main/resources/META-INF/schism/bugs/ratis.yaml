@@ -93,6 +93,13 @@
     - anomaly: term-survives-restart
       evidence: {neverSynced: true}
 
+- id: ratis-unstored-term
+  reason: A server acts in a term that it has failed to store
+  versions: [3.3.0]
+  match:
+    - anomaly: term-synced
+      evidence: {afterIoError: true, recovered: absent}
+
 - id: ratis-forgotten-vote
   reason: A power failure undoes the term and the vote of a server
   description: A server renames `raft-meta` into place without syncing its directory, so a term can get two leaders.

@@ -6,6 +6,7 @@ import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
+import io.schism.checkers.raft.RaftEvent.IoFailed;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Started;
@@ -122,7 +123,7 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
                 backup.forEach(stored -> models.put(stored.name(), new MemberModel(stored)));
                 cluster.voters().forEach(this::model);
             }
-            case Bootstrapped _, Configured _ -> {}
+            case Bootstrapped _, Configured _, IoFailed _ -> {}
         }
     }
 

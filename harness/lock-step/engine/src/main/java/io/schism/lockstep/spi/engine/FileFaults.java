@@ -1,6 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.checkers.raft.RaftEvent;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.DiskControl.FileOperation;
@@ -80,6 +81,7 @@ final class FileFaults {
                 log.tolerate(Tolerance.IMPAIRED);
             }
             node.impaired = true;
+            log.trace.add(new RaftEvent.IoFailed(log.now(), node.name().name()));
             log.reacted("fails to " + operation.kind().id());
             log.observed(NodeActivity.Aspect.INJECTED, "an I/O error on " + node.name(), Map.of());
             log.milestone(node.name() + " got an I/O error in " + describe(operation));
