@@ -10,8 +10,10 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.DetailMap;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Adds facts to the violations that clients have seen, so that a known bug can be recognized without shrinking. A fact
@@ -60,16 +63,21 @@ final class ClientFacts {
         readFacts.computeIfAbsent(fact, _ -> new ArrayList<>()).add(new Moment(node.name(), time, time));
     }
 
-    /** Notes the reads whose read index has broken a rule of Raft. */
-    void noteReadIndexes(ProtocolReport protocol, List<RaftEvent> trace) {
-        for (ProtocolReport.Finding finding : protocol.findings()) {
+    /**
+     * Notes the reads whose read index has broken a rule of Raft. An unconfirmed index counts only if its leader had a
+     * successor. Otherwise it was current, and a stale read has another cause.
+     */
+    void noteReadIndexes(List<ProtocolReport.Finding> findings, List<RaftEvent> trace) {
+        for (ProtocolReport.Finding finding : findings) {
+            boolean needsSuccessor = finding.rule().equals(RaftRule.READ_INDEX_CONFIRMED.id());
             Set<Long> times = finding.occurrences().stream()
                     .map(ProtocolReport.Occurrence::time)
                     .collect(Collectors.toSet());
             for (RaftEvent event : trace) {
                 if (event instanceof RaftEvent.Sent sent
                         && sent.message().type() == RaftMessage.MessageType.READ_INDEX_RESPONSE
-                        && times.contains(sent.time())) {
+                        && times.contains(sent.time())
+                        && (!needsSuccessor || hadSuccessor(sent, trace))) {
                     // A leader's own read has ended just before, in the same step.
                     long step = Episode.stepAt(sent.time()) * EpisodeLog.STEP_NANOS;
                     readFacts
@@ -78,6 +86,17 @@ final class ClientFacts {
                 }
             }
         }
+    }
+
+    /** Returns whether another node than the sender had led the latest term so far, as its appends show. */
+    private static boolean hadSuccessor(RaftEvent.Sent response, List<RaftEvent> trace) {
+        return trace.stream()
+                .takeWhile(event -> event.time() < response.time())
+                .flatMap(event -> event instanceof RaftEvent.Sent sent ? Stream.of(sent.message()) : Stream.empty())
+                .filter(message -> message.type() == RaftMessage.MessageType.APPEND)
+                .max(Comparator.comparingLong(RaftMessage::term))
+                .filter(latest -> !latest.from().equals(response.message().from()))
+                .isPresent();
     }
 
     /** Adds each fact about reads to the anomalies that only those reads show. */

@@ -30,7 +30,7 @@ final class EpisodeCheck {
         RaftChecker rules = new RaftChecker(TimeFormat.STEPS);
         log.trace.forEach(rules);
         ProtocolReport protocol = rules.report();
-        log.facts.noteReadIndexes(protocol, log.trace);
+        log.facts.noteReadIndexes(protocol.findings(), log.trace);
         Optional<StoreHistory> ofStore = cluster.store.map(all -> all.history);
         History history = cluster.application
                 .map(ApplicationClients::history)

@@ -2,11 +2,16 @@ package io.schism.lockstep.spi.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.LockStep.Response;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.nemesis.control.Node;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -111,6 +116,50 @@ class ClientFactsTest {
         read(1L);
 
         assertThat(have(NOT_READY)).containsOnly(false);
+    }
+
+    @Test
+    void unconfirmedReadIndexExplainsTheStaleReadOfADeposedLeader() {
+        write(1, 5);
+        readUnconfirmed(N2);
+        read(1L);
+
+        assertThat(have("brokenRule")).containsOnly(true);
+    }
+
+    @Test
+    void unconfirmedReadIndexOfTheCurrentLeaderExplainsNothing() {
+        write(1, 5);
+        readUnconfirmed(N1);
+        read(1L);
+
+        assertThat(have("brokenRule")).containsOnly(false);
+    }
+
+    /** Reads an empty list at n1, which has led term 1 and asks no quorum. */
+    private void readUnconfirmed(Node leaderOfTerm2) {
+        List<RaftEvent> trace = new ArrayList<>(List.of(
+                sent(RaftMessage.of(MessageType.APPEND, "n1", "n3", 1)),
+                sent(RaftMessage.of(MessageType.APPEND, leaderOfTerm2.name(), "n3", 2))));
+        Invocation call = clients.invoke(N1, new Request.Read(false), Optional.empty());
+        trace.add(sent(RaftMessage.of(MessageType.READ_INDEX_RESPONSE, "n1", "n1", 0)));
+        succeed(call);
+        var occurrence = new ProtocolReport.Occurrence("n1", trace.getLast().time());
+        log.facts.noteReadIndexes(
+                List.of(new ProtocolReport.Finding(
+                        "read-index-confirmed",
+                        "",
+                        List.of(),
+                        Optional.empty(),
+                        1,
+                        "",
+                        List.of(),
+                        List.of(occurrence))),
+                trace);
+    }
+
+    private RaftEvent sent(RaftMessage message) {
+        return new RaftEvent.Sent(log.now(), message, 0, "");
     }
 
     /** Appends the next element at n1 in term 1. */
