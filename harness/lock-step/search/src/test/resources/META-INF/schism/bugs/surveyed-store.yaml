@@ -9,6 +9,11 @@
   match:
     - anomaly: internal-error*
 
+- id: toy-stall
+  reason: A write gets no response
+  symptoms:
+    - anomaly: no-progress (unanswered write)
+
 - id: toy-trigger
   reason: A crash that is listed with its trigger
   symptoms:

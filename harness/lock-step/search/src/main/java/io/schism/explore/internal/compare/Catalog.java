@@ -111,14 +111,16 @@ public final class Catalog {
         Anomaly anomaly = minimal.hit().failure().anomaly();
         Map<String, String> used = new HashMap<>(tested.overridden(shape.settings()));
         used.put(Needs.NODES, Integer.toString(shape.voters()));
+        Harm harm = Harm.of(anomaly);
+        // A symptom is weak evidence, so that of a companion explains nothing worse than itself.
         List<Anomaly> shown = Stream.concat(
                         Stream.of(anomaly), minimal.companions().stream().map(Symptom::anomaly))
+                .filter(each -> Harm.of(each).compareTo(harm) <= 0)
                 .toList();
         Stream<KnownBug> alike = KnownBugs.listedBy(system).stream()
                 .filter(bug -> bug.affects(version()))
                 .filter(bug -> shown.stream().anyMatch(each -> isSymptom(bug, each, minimal.needs(), used)));
         Stream<KnownBug> inseparable = minimal.companions().stream().flatMap(other -> find(other.bug()).stream());
-        Harm harm = Harm.of(anomaly);
         return Stream.concat(alike, inseparable)
                 .filter(bug -> harm.compareTo(Harm.DUPLICATE) > 0
                         || bug.corrupts()

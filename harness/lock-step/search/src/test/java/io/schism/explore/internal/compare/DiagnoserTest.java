@@ -110,6 +110,23 @@ class DiagnoserTest {
     }
 
     @Test
+    void symptomOfACompanionExplainsNoWorseHarm() throws IOException {
+        try (ToyBuilds builds = new ToyBuilds(system, "stale", "stale")) {
+            Catalog catalog = new Catalog(builds.system, builds.tested, builds.reference, true);
+            Episode episode = builds.play(STALE);
+            Hit stale = new Hit(episode, episode.failures().get(0));
+            Hit lagging = new Hit(episode, new Failure("health", Anomaly.of("no-progress (no leader)"), "", 1, ""));
+            Needs needs = new Needs(List.of(), Map.of(), true);
+            Set<Symptom> stall = Set.of(new Symptom(Anomaly.of("no-progress (unanswered write)"), ""));
+
+            assertThat(catalog.bugBehind(new MinimalSchedules.Minimal(lagging, needs, stall)))
+                    .hasValueSatisfying(bug -> assertThat(bug.id()).isEqualTo("toy-stall"));
+            assertThat(catalog.bugBehind(new MinimalSchedules.Minimal(stale, needs, stall)))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void crashIsNeverRecognizedByItsTrigger() throws IOException {
         assertThat(diagnose("unreadable_entry", "write crash"))
                 .extracting(Cause::bug)
