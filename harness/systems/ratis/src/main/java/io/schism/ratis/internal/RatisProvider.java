@@ -182,7 +182,7 @@ public final class RatisProvider
         return RatisSettings.of(settings).get(RatisSettings.CLIENT) == RatisSettings.ClientMode.RATIS;
     }
 
-    /** Turns off the workarounds, which the user's own servers lack. */
+    /** Turns off the workarounds in the servers' configuration. Those in the state machine stay. */
     @Override
     public Map<String, String> asReleasedSettings() {
         return Map.of(RatisSettings.APPEND.name(), "composed", RatisSettings.BOOTSTRAP.name(), "per-node");

@@ -281,7 +281,7 @@ public record CampaignTarget(
     }
 
     /** Returns the settings that all of its real-time runs have. */
-    private Map<String, String> commonSettings(DatabaseProvider system) {
+    Map<String, String> commonSettings(DatabaseProvider system) {
         Map<String, String> settings =
                 new TreeMap<>(keepsSettings() ? TestDefaults.of(system).asReleasedSettings() : Map.of());
         settings.putAll(options.get(TestKey.SET));

@@ -11,7 +11,6 @@ import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeItem.Kind;
 import io.schism.results.spi.result.ScopeText;
-import io.schism.results.spi.spec.TestKey;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Locks;
@@ -166,7 +165,7 @@ final class PlainGaps {
     private Optional<String> deviation() {
         CampaignTarget target = targets.getFirst();
         return TargetScope.systemOf(plugins, target)
-                .flatMap(system -> system.deviations(target.options().get(TestKey.SET)).stream()
+                .flatMap(system -> system.deviations(target.commonSettings(system)).stream()
                         .findFirst())
                 .map(PlainGaps::firstClause);
     }
