@@ -113,6 +113,7 @@ public final class DiskBudget {
     public void enforce() {
         try {
             long own = DiskUsage.of(campaignDirectory.path());
+            long before = earlierBytes();
             pruneEarlier(maxBytes - own, false, DiskBudget::isSummary);
             long goal = Math.min(
                     maxBytes - earlierBytes(),
@@ -120,6 +121,9 @@ public final class DiskBudget {
             own -= prune(campaignDirectory, false, DiskBudget::isSummary, own - goal);
             pruneEarlier(maxBytes - own, false, DiskBudget::isReproducer);
             pruneEarlier(maxBytes - own, true, DiskBudget::isSummary);
+            if (earlierBytes() < before) {
+                markRemovedLinks();
+            }
             if (own + earlierBytes() > maxBytes && !warned) {
                 warned = true;
                 progress.accept("the summaries and the failing runs take " + Formats.bytes(own + earlierBytes())
@@ -127,6 +131,18 @@ public final class DiskBudget {
             }
         } catch (IOException | UncheckedIOException | RunStoreException e) {
             progress.accept("cannot free disk space in " + campaignDirectory.path() + ": " + e.getMessage());
+        }
+    }
+
+    /** Edits the pages of all earlier campaigns, because one also links to the runs of those before it. */
+    private void markRemovedLinks() throws IOException {
+        for (Path night : earlier.keySet()) {
+            CampaignDirectory campaign = CampaignDirectory.at(night);
+            try (CampaignDirectory.Lock lock = campaign.lock()) {
+                RemovedLinks.mark(campaign.page(), RunLinks.PRUNED);
+            } catch (RunStoreException runningOrDamaged) {
+                // A running campaign checks its links with each report.
+            }
         }
     }
 
@@ -165,7 +181,6 @@ public final class DiskBudget {
                 long freed = prune(campaign, rejected, kept, Long.MAX_VALUE);
                 night.setValue(night.getValue() - freed);
                 excess -= freed;
-                RemovedLinks.mark(campaign.page(), RunLinks.PRUNED);
                 if (freed > 0) {
                     progress.accept("freed " + Formats.bytes(freed) + " of the runs of campaign " + campaign.name()
                             + ", because of --keep");

@@ -85,7 +85,8 @@ public final class CampaignReport {
 
     /** Like {@link #write()}, but leaves it to the caller to store the page. */
     public void write(Consumer<String> page) {
-        page.accept(RemovedLinks.marked(html(), campaign.page(), RunLinks.PRUNED));
+        // Besides --keep, a cache or the artifact of a shard may have left a file out.
+        page.accept(RemovedLinks.marked(html(), campaign.page(), "not kept"));
         campaign.write("summary.md", CampaignExports.markdown(this));
         campaign.write("junit.xml", CampaignJunit.of(this));
         campaign.write("summary.json", CampaignSummary.of(this));

@@ -72,6 +72,26 @@ class CampaignPagesTest {
                         .contains("history.jsonl <span class=\"muted\">(removed by --keep)", "href=\"run.json\""));
     }
 
+    @Test
+    void linkToThePrunedRunOfAnotherCampaignSaysWhy() throws IOException {
+        CampaignDirectory pruned = finished("2027-01-03");
+        SimulatedCampaign yesterday = new SimulatedCampaign(runs);
+        yesterday.name = "2027-01-04";
+        Path page = yesterday.directory().page();
+        CampaignDirectory tonight = finished("2027-01-05");
+        Files.createDirectories(page.getParent());
+        Files.createFile(page.resolveSibling("campaign.jsonl"));
+        Files.writeString(
+                page, "<a href=\"../2027-01-03/" + pruned.runs().getFirst().directory() + "/report.html\">run</a>");
+        assertThat(follow(page)).hasSizeGreaterThan(1);
+
+        DiskBudget.withEarlier(tonight, 0, new Gate(Baseline.EMPTY, LocalDate.EPOCH, 0), _ -> {})
+                .enforce();
+
+        assertThat(follow(page)).containsExactly(page);
+        assertThat(page).content().contains(RunLinks.PRUNED);
+    }
+
     /** Runs a campaign, gives its runs reports, and resumes it so that its page links to them. */
     private CampaignDirectory finished(String name) throws IOException {
         SimulatedCampaign campaign = new SimulatedCampaign(runs);
