@@ -280,6 +280,7 @@ public final class Campaign {
         }
         int pending = pendingIncidents(plan).size();
         if (pending > 0 && !time.stopped() && !sizer.allowsIncidents(pending)) {
+            cleanUp();
             return report(sizer.adviceForIncidents(pending, campaignDirectory.runs()), false);
         }
         regressions.forEach((purpose, replay) -> {
@@ -338,12 +339,17 @@ public final class Campaign {
         completedRuns += scheduler.completedRuns();
         var _ = triage.continueUndecided(gate);
         shrinker.shrinkRemainingFailures(report(inProgressStatus(), true));
+        cleanUp();
+        return report(lastRun == 0 ? "" : missing(plan), time.stopped());
+    }
+
+    /** Also removes what was left when this campaign was killed. */
+    private void cleanUp() {
         CampaignCleaner cleaner = new CampaignCleaner(matrix.plugins(), campaignDirectory, progress);
         cleaner.cleanKilledRuns();
         cleaner.removeLeakedContainers();
         disk.releaseData();
         disk.enforce();
-        return report(lastRun == 0 ? "" : missing(plan), time.stopped());
     }
 
     /** The verdict may be hours away. */

@@ -12,6 +12,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.run.Incident;
 import io.schism.nightly.internal.assess.Incidents;
 import io.schism.nightly.internal.assess.Upgrade;
+import io.schism.nightly.internal.budget.StoredRuns;
 import io.schism.nightly.internal.execute.SimulatedCampaign.Call;
 import io.schism.nightly.internal.execute.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.plan.CampaignTarget;
@@ -22,9 +23,13 @@ import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.store.RunStore;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,6 +148,33 @@ class IncidentCampaignTest {
 
         campaign.budget = Duration.ofMinutes(1);
         assertThat(runHealthy().status()).isEqualTo("valid");
+    }
+
+    @Test
+    void cleansUpAfterAKilledRunEvenIfNoTimeIsLeftForThem() throws IOException {
+        campaign.budget = Duration.ofSeconds(25);
+        Path killed = campaign.directory().path().resolve("runs/set/killed");
+        Path log = StoredRuns.write(killed.resolve("data/n1/wal"), "");
+        StoredRuns.write(killed.resolve("data/.inventory"), String.join("\0", "./n1", "./n1/wal"));
+        RunStore.open(StoredRuns.killed(killed))
+                .writeInfo(new RunInfo(
+                        "set",
+                        "etcd",
+                        "",
+                        List.of("n1"),
+                        0,
+                        0,
+                        Instant.EPOCH,
+                        Instant.EPOCH,
+                        null,
+                        List.of(),
+                        Map.of(),
+                        Map.of()));
+
+        assertThat(runHealthy().status()).isEqualTo("unknown");
+
+        assertThat(campaign.calls).isEmpty();
+        assertThat(log).as("%s", campaign.lines).doesNotExist();
     }
 
     @Test
