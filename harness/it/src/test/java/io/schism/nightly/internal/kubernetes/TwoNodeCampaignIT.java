@@ -139,9 +139,13 @@ class TwoNodeCampaignIT {
     void seededBugFailsAndItsCardReplaysOnThisMachine() throws Exception {
         // A member of this build forgets its peers when it restarts.
         Files.writeString(build, "#!/bin/sh\nexec etcd \"$@\" --force-new-cluster\n");
+        // Run 1 restarts no member, so that the only card is that of the search.
+        Files.writeString(directory.resolve("search.yaml"), "{faults: [pause@one], explore: true}");
 
         Process caller = callers.start(
-                cluster, NIGHTLY + " --binary bin/etcd --against etcd --max-runs 2 --budget 10m --name seeded");
+                cluster,
+                NIGHTLY + " --binary bin/etcd --against etcd --matrix search.yaml --max-runs 2 --budget 4m"
+                        + " --name seeded");
 
         assertThat(caller.waitFor()).as(callers::output).isEqualTo(1);
         assertThat(runsOf("seeded")).anyMatch(run -> run.exploration() && run.hasFailure());
