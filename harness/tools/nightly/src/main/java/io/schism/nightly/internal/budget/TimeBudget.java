@@ -118,11 +118,6 @@ public final class TimeBudget {
         return !stopped && spent().plus(work).compareTo(budget.plus(overrun)) <= 0;
     }
 
-    /** Returns whether work that starts now and takes this long ends before it would be stopped. */
-    public boolean fitsBeforeDeadline(Duration work) {
-        return !stopped && work.compareTo(untilDeadline()) <= 0;
-    }
-
     public String describeElapsed() {
         return Formats.duration(spent().toNanos()) + " of " + Formats.duration(budget.toNanos());
     }

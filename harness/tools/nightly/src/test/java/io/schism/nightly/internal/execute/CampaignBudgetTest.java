@@ -165,7 +165,7 @@ class CampaignBudgetTest {
     @Test
     void summaryAddsUpTheEpisodes() {
         campaign.budget = Duration.ofHours(1);
-        campaign.plannedRuns = 6;
+        campaign.plannedRuns = 7;
 
         runHealthy();
 

@@ -137,7 +137,7 @@ class DamagedCampaignPropertyTest {
         campaign.plannedRuns = 3;
 
         assertThatThrownBy(() -> campaign.run(call -> {
-                    if (call.kind() == SimulatedCampaign.Kind.PLANNED && call.number() == 2) {
+                    if (call.kind() == SimulatedCampaign.Kind.PLANNED && call.number() == 3) {
                         dropLastRun(campaign.directory());
                     }
                     return call.kind() == SimulatedCampaign.Kind.ON_REFERENCE
@@ -168,6 +168,11 @@ class DamagedCampaignPropertyTest {
         assertThat(campaign.run(call -> List.of()).verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(campaign.directory().runsFile()).doesNotExist();
         toFirstVersion(campaign.directory().path().resolve("shard.json"));
+        Files.writeString(campaign.directory().path().resolve("summary.json"), """
+                {"verdict": "unknown", "reason": "%1$s", "failures": [],
+                 "results": {"completeness": {"verdict": "unknown", "reason": "%1$s"}}}
+                """.formatted(
+                        "no canary has run, so this campaign may miss bugs"));
 
         assertThat(EarlierCampaigns.before(CampaignDirectory.named(root, "tomorrow"))
                         .warnings())

@@ -35,11 +35,8 @@ class KilledCampaignIT {
     /** A planned run lasts for as long as the file {@code schism.hold} exists. */
     private static final String SCRIPT = """
             for runs; do :; done
-            verdict=invalid
-            if ! grep -q 'read: stale' "$2"; then
-              verdict=valid
-              while [ -e "$0.hold" ]; do sleep 0.1; done
-            fi
+            verdict=valid
+            while [ -e "$0.hold" ]; do sleep 0.1; done
             run="$runs/store/$$"; mkdir -p "$run"
             """ + ScriptedRuns.WRITE_INFO + """
             printf '{"verdict": "%s", "reason": "scripted", "notes": [], "checkers": []}' $verdict > "$run/verdict.json"

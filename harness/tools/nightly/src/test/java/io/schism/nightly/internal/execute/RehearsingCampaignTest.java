@@ -35,7 +35,7 @@ class RehearsingCampaignTest {
 
     @Test
     void leavesOutTheRollbackUnderFaultsIfItWouldNotFit() {
-        SimulatedCampaign campaign = campaign(Duration.ofSeconds(210), "");
+        SimulatedCampaign campaign = campaign(Duration.ofSeconds(150), "");
 
         var _ = campaign.run(_ -> List.of());
 

@@ -253,7 +253,7 @@ class SimulatedCampaignTest {
 
     @Test
     void resumedCampaignRetriesTheTestThatWasInconclusive() throws IOException {
-        campaign.budget = Duration.ofSeconds(110);
+        campaign.budget = Duration.ofSeconds(50);
         assertStatus("unknown", campaign.run(call -> List.of(INCONCLUSIVE)));
         // Another seed stands for a run that steering had changed.
         long planned = campaign.calls.get(0).test().get(TestKey.SEED);
