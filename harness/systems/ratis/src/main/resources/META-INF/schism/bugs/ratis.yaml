@@ -221,6 +221,8 @@
     # The acknowledgement can overtake a vote request that was built first.
     - anomaly: election-restriction
       evidence: {ownVote: true, restarted: absent}
+    - anomaly: no-progress (refusing member)
+      evidence: {overwrittenByLateAppend: true}
   leads-to: lost-write
   reproducer: ratis-append-after-vote.schedule
 

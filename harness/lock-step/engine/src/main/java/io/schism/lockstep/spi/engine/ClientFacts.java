@@ -205,7 +205,7 @@ final class ClientFacts {
                 .toList());
     }
 
-    private static Evidence withFact(Evidence violation, Record fact) {
+    static Evidence withFact(Evidence violation, Record fact) {
         return new Evidence(
                 violation.anomaly(),
                 violation.message(),

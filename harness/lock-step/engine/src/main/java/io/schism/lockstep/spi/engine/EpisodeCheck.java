@@ -87,8 +87,10 @@ final class EpisodeCheck {
     }
 
     private static CheckResult systemHealth(SteppedCluster cluster) {
-        List<Evidence> evidence =
-                cluster.failures.stream().map(Incident.Failed::evidence).toList();
+        List<Evidence> evidence = cluster.failures.stream()
+                .map(Incident.Failed::evidence)
+                .map(failure -> LateAppends.withFact(failure, cluster.log.trace))
+                .toList();
         List<String> skipped = Tolerance.describe(cluster.log.tolerated);
         String excused = skipped.isEmpty() ? "" : "; skipped " + String.join("; ", skipped);
         return evidence.isEmpty()
