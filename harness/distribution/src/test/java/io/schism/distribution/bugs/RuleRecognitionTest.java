@@ -384,6 +384,19 @@ final class RuleRecognitionTest extends RecognitionFixture {
                 .isEqualTo(bug);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "unanswered write, StatusRuntimeException: UNAVAILABLE: connection reset, ratis-stalled-requests",
+        "unanswered write, IllegalStateException: available = -1 < 0,             ratis-stalled-requests",
+        "unanswered write, NullPointerException: entry,                           ''",
+        "unanswered read,  StatusRuntimeException: UNAVAILABLE: connection reset, ''"
+    })
+    void explainsAnUnansweredWriteByAnErrorOfItsLeader(String stall, String error, String bug) {
+        assertThat(bugBehindStall(RATIS, stall, List.of(new Incident.LoggedError(error, false)), List.of()))
+                .isEqualTo(bug);
+        assertThat(bugBehindStall(RATIS, stall, List.of(), List.of())).isEmpty();
+    }
+
     private String bugBehindStall(
             Map<String, String> versions, String signature, List<Incident.LoggedError> errors, List<String> log) {
         staleRead("a", 2);

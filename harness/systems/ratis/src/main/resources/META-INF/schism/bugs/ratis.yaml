@@ -407,8 +407,11 @@
   reason: A member or a request stalls under a stable leader
   description: These stalls have been observed only in lock-step, and may have several causes.
   versions: [3.3.0]
+  match:
+    - anomaly: no-progress (unanswered write)
+      evidence: {errors: {text: ["StatusRuntimeException: *", "*IllegalStateException: available = -*"]}}
   symptoms:
-    - anomaly: [no-progress (message loop), no-progress (unanswered write), no-progress (unanswered administration)]
+    - anomaly: [no-progress (message loop), no-progress (unanswered administration)]
 
 - id: ratis-stale-reads
   documented: true
