@@ -24,8 +24,7 @@ class CheckerTrialIT {
     void detectsALostWrite(String name) {
         Workload workload = Workloads.named(name);
 
-        assertThat(CheckerTrial.of(checkersOf(workload), historyOf(workload), true))
-                .isEqualTo(CanaryResult.LOST_WRITE);
+        assertThat(CheckerTrial.of(checkersOf(workload), historyOf(workload))).isEqualTo(CanaryResult.LOST_WRITE);
     }
 
     @ParameterizedTest
@@ -35,9 +34,9 @@ class CheckerTrialIT {
         List<Checker> checkers = checkersOf(workload);
         History history = historyOf(workload);
 
-        assertThat(CheckerTrial.of(checkers, history, true)).matches(CanaryResult::detected);
+        assertThat(CheckerTrial.of(checkers, history)).matches(CanaryResult::detected);
         for (int size = 1; size < history.size(); size += 1 + size / 2) {
-            assertThat(CheckerTrial.of(checkers, History.of(history.operations().subList(0, size)), true))
+            assertThat(CheckerTrial.of(checkers, History.of(history.operations().subList(0, size))))
                     .as("the first %d lines", size)
                     .isNotEqualTo(CanaryResult.MISSED);
         }

@@ -59,7 +59,7 @@ public final class Canary {
         }
         return run.trustedDirectory()
                 .map(campaign.path()::resolve)
-                .flatMap(directory -> guarded(directory, !run.hasFailure()))
+                .flatMap(directory -> guarded(directory))
                 .map(result -> result.addTo(run))
                 .orElse(run);
     }
@@ -77,8 +77,8 @@ public final class Canary {
     }
 
     /** Neither a damaged history nor a checker that crashes or hangs may cost the campaign the record of its run. */
-    private Optional<CanaryResult> guarded(Path directory, boolean clean) {
-        FutureTask<Optional<CanaryResult>> task = new FutureTask<>(() -> plantIn(RunStore.open(directory), clean));
+    private Optional<CanaryResult> guarded(Path directory) {
+        FutureTask<Optional<CanaryResult>> task = new FutureTask<>(() -> plantIn(RunStore.open(directory)));
         Thread.ofPlatform().daemon().name("canary").start(task);
         try {
             return task.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -93,7 +93,7 @@ public final class Canary {
     }
 
     /** Returns empty if the run has recorded nothing. */
-    private Optional<CanaryResult> plantIn(RunDirectory run, boolean clean) throws IOException {
+    private Optional<CanaryResult> plantIn(RunDirectory run) throws IOException {
         if (!run.history().segmented() && run.historyFile().toFile().length() == 0) {
             return Optional.empty();
         }
@@ -108,7 +108,7 @@ public final class Canary {
             try (InputStream in = run.history().open()) {
                 prefix = in.readNBytes(limit);
             }
-            result = CheckerTrial.of(checkers, parse(prefix), clean);
+            result = CheckerTrial.of(checkers, parse(prefix));
             if (result.detected()
                     || prefix.length < limit
                     || Thread.currentThread().isInterrupted()) {

@@ -31,13 +31,14 @@ final class CheckerTrial {
     private CheckerTrial() {}
 
     /**
-     * Returns what the checkers make of the plants.
-     *
-     * @param clean whether the run has found no violation. Only then does it count if a checker that cannot decide the
-     *     original, such as a prefix without the final reads, rejects a plant.
+     * Returns what the checkers make of the plants. A rejection counts only if the checker has found no violation in
+     * the original. It need not call that valid, because a prefix lacks the final reads.
      */
-    static CanaryResult of(List<Checker> checkers, History original, boolean clean) {
+    static CanaryResult of(List<Checker> checkers, History original) {
+        long started = System.nanoTime();
         List<Verdict> before = verdicts(checkers, original);
+        // A checker that has run out of time may not have reached a violation.
+        boolean finished = System.nanoTime() - started < BUDGET.time().toNanos();
         boolean accepted = allValid(before);
         for (Plant plant : Plant.values()) {
             Optional<History> planted = plant.in(original);
@@ -49,7 +50,7 @@ final class CheckerTrial {
             }
             List<Verdict> after = verdicts(checkers, planted.get());
             if (IntStream.range(0, checkers.size())
-                    .filter(i -> before.get(i) == Verdict.VALID || (clean && before.get(i) == Verdict.UNKNOWN))
+                    .filter(i -> before.get(i) == Verdict.VALID || (finished && before.get(i) == Verdict.UNKNOWN))
                     .anyMatch(i -> after.get(i) == Verdict.INVALID)) {
                 return plant.detected;
             }

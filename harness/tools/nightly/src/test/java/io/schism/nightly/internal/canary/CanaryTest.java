@@ -74,6 +74,18 @@ class CanaryTest {
     }
 
     @Test
+    void rejectionCountsIfTheCheckerCannotDecideTheOriginal() throws IOException {
+        // Like the checker of store, which needs the final watch for a valid verdict.
+        assertThat(record(
+                        1,
+                        history(50, value -> value),
+                        workload -> REAL.apply(workload).stream()
+                                .<Checker>map(NeverValid::new)
+                                .toList()))
+                .contains(CanaryResult.LOST_WRITE);
+    }
+
+    @Test
     void unsuitableHistoryIsAGapUntilTheNextOneTakesAPlant() throws IOException {
         assertThat(record(1, "not a history\n", REAL)).contains(CanaryResult.UNDECIDED);
         assertThat(assessed().result().verdict()).isEqualTo(Verdict.VALID);
@@ -106,6 +118,19 @@ class CanaryTest {
                 """.formatted(verdict, failures)));
         campaign().replace(campaign().runs());
         return assessed().result().verdict();
+    }
+
+    private record NeverValid(Checker checker) implements Checker {
+        @Override
+        public String name() {
+            return checker.name();
+        }
+
+        @Override
+        public CheckResult check(History history, Budget budget) {
+            CheckResult result = checker.check(history, budget);
+            return result.verdict() == Verdict.VALID ? CheckResult.unknown(name(), "no final reads") : result;
+        }
     }
 
     private record Fixed(Verdict verdict) implements Checker {

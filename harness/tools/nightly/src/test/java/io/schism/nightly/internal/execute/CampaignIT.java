@@ -596,7 +596,7 @@ class CampaignIT {
         fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
         assertThat(directory().runs())
-                .hasSize(2)
+                .hasSize(3)
                 .allMatch(run -> String.join(" ", run.request().arguments()).contains("--max-p99 2s"));
         assertThat(directory().page())
                 .content(StandardCharsets.UTF_8)

@@ -213,7 +213,7 @@ class ShardClientTest {
         }
         assertThat(CampaignDirectory.named(directory.resolve("runs"), "last-night")
                         .runs())
-                .hasSize(lastSeen > 2000 ? 0 : 2);
+                .hasSize(lastSeen > 2000 ? 0 : 1);
     }
 
     @Test

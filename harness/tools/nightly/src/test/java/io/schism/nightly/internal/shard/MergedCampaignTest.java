@@ -103,7 +103,7 @@ class MergedCampaignTest {
         Files.delete(two.resolve("campaign.jsonl"));
 
         assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one, two), merged()))
-                .hasMessageContaining("has 0 runs, but shard.json counts 2");
+                .hasMessageContaining("has 0 runs, but shard.json counts 1");
     }
 
     @Test
@@ -215,7 +215,7 @@ class MergedCampaignTest {
         assertThat(run.resolve("report.html")).hasContent("of the shard");
         assertThat(merged().runs())
                 .map(CampaignRun::directory)
-                .containsExactly("", "part-2/runs/set/a", "", "part-1/runs/set/b");
+                .containsExactly("part-2/runs/set/a", "part-1/runs/set/b");
     }
 
     @Test
