@@ -85,7 +85,7 @@ class CampaignIT {
             echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"directory\\": \\"$run\\"}"
             """;
 
-    /** A budget that covers two runs. */
+    /** A budget that covers three runs. */
     private static final Duration BUDGET = Duration.ofHours(1);
 
     @TempDir
