@@ -136,6 +136,9 @@ public final class CampaignReport {
             gaps.addFirst("lost during the campaign: " + (scope.lostNodes().size() == 1 ? "node " : "nodes ")
                     + String.join(", ", scope.lostNodes()));
         }
+        if (verdict() == Verdict.INVALID) { // any other verdict has this as its reason
+            scope.missing().ifPresent(why -> gaps.addFirst("the rest of the plan (" + why + ")"));
+        }
         if (gaps.isEmpty() && !scope.tested().gaps().isEmpty()) {
             gaps.add("some rarer cases, which the report lists");
         }
