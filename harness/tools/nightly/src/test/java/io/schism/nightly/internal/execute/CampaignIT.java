@@ -652,9 +652,9 @@ class CampaignIT {
                 + """
                         case $last in *reproducers) rm "$run/faults.jsonl";; esac
                         [ $verdict = valid ] || failure='{"checker": "set", "anomaly": "lost", "bug": "mine", "count": 1, "message": ""}'
-                        printf '{"verdict": "%s", "reason": "", "notes": [], "checkers": [
+                        printf '{"verdict": "%s", "reason": "", "notes": [], "checkers": [%s
                           {"checker": "set", "verdict": "%s", "reason": "", "evidence": [], "parts": []}], "failures": [%s]}' \\
-                          $verdict $verdict "$failure" > "$run/verdict.json"
+                          $verdict "${checkers:+$checkers,}" $verdict "$failure" > "$run/verdict.json"
                         """;
 
         CampaignReport report = fullCampaign(program, BUDGET);
