@@ -149,16 +149,16 @@ public interface EmbeddedNode extends Replicator {
          * Reports that the state machine has loaded a snapshot up to an index. Optional, like the next three methods,
          * whose reports decide no verdict. They become the facts by which a known bug is recognized.
          */
-        void loadedSnapshot(long index);
+        default void loadedSnapshot(long index) {}
 
         /** Reports that the node, as the leader of a term, has taken a write with a call ID for a new one. */
-        void proposed(long callId, long term);
+        default void proposed(long callId, long term) {}
 
         /** Reports that the state machine has applied the log entry of a write with a call ID. */
-        void applied(long callId, long term, long index);
+        default void applied(long callId, long term, long index) {}
 
         /** Reports that the node takes a read while it is the only voter, and has yet to commit an entry as leader. */
-        void readAsUnreadySoleVoter();
+        default void readAsUnreadySoleVoter() {}
 
         /** Reports an error or a delay that the node injects on its own, so that a failure's report can mention it. */
         void injected(String description);
