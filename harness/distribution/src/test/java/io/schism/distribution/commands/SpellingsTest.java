@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
+import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,6 +100,8 @@ class SpellingsTest {
                         .get("test")
                         .getCommandSpec()
                         .options())
+                .as("all but the key that campaigns pass to their trials")
+                .filteredOn(option -> !option.longestName().equals(TestKey.WITHOUT.option()))
                 .allSatisfy(option -> assertThat(run.out())
                         .containsPattern("(?m)^  (-\\w, )?"
                                 + (option.negatable()

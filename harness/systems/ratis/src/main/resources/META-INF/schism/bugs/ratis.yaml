@@ -221,8 +221,6 @@
     # The acknowledgement can overtake a vote request that was built first.
     - anomaly: election-restriction
       evidence: {ownVote: true, restarted: absent}
-    - anomaly: no-progress (refusing member)
-      evidence: {overwrittenByLateAppend: true}
   leads-to: lost-write
   reproducer: ratis-append-after-vote.schedule
 
@@ -410,6 +408,8 @@
   match:
     - anomaly: no-progress (unanswered write)
       evidence: {errors: {text: ["StatusRuntimeException: *", "*IllegalStateException: available = -*"]}}
+    - anomaly: no-progress (refusing member)
+      evidence: {overwrittenByLateAppend: true}
   symptoms:
     - anomaly: [no-progress (message loop), no-progress (unanswered administration)]
 

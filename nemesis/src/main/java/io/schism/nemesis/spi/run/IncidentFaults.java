@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a cluster through some {@link Incident}s, and then ends the run. Each fault begins once every member is healthy
+ * Takes a cluster through some {@link OrdinaryIncident}s, and then ends the run. Each fault begins once every member is healthy
  * and a write has succeeded. A cluster that does not get there is left to the check of the run's recovery. Faults are
  * recorded as planned when they are due, so the fault log is a replayable plan.
  */
@@ -33,7 +33,7 @@ final class IncidentFaults implements FaultSource {
     private static final Duration DOWNTIME = Duration.ofMillis(500);
 
     private final FaultCatalog catalog;
-    private final List<Incident> incidents;
+    private final List<OrdinaryIncident> incidents;
     private @Nullable Controls controls;
     private List<Step> steps = List.of();
 
@@ -43,7 +43,7 @@ final class IncidentFaults implements FaultSource {
     private volatile String obstacle = Nemesis.ENDED_FIRST;
 
     /** One fault of an incident, with the reason why this cluster cannot take it. */
-    private record Step(Incident incident, PlannedFault fault, Optional<String> unsupportedReason) {}
+    private record Step(OrdinaryIncident incident, PlannedFault fault, Optional<String> unsupportedReason) {}
 
     /** A cluster on which no fault has been active since a time of the run. */
     private record Undisturbed(Nemesis nemesis, Duration since) implements Surroundings {
@@ -63,7 +63,7 @@ final class IncidentFaults implements FaultSource {
         }
     }
 
-    IncidentFaults(FaultCatalog catalog, List<Incident> incidents) {
+    IncidentFaults(FaultCatalog catalog, List<OrdinaryIncident> incidents) {
         this.catalog = catalog;
         this.incidents = List.copyOf(incidents);
     }
@@ -71,7 +71,7 @@ final class IncidentFaults implements FaultSource {
     @Override
     public Set<Control<?>> needs() {
         return catalog.needs(
-                catalog.parse(incidents.stream().map(Incident::fault).collect(Collectors.joining(","))));
+                catalog.parse(incidents.stream().map(OrdinaryIncident::fault).collect(Collectors.joining(","))));
     }
 
     @Override
@@ -79,7 +79,7 @@ final class IncidentFaults implements FaultSource {
         Controls cluster = context.controls();
         Random random = new Random(context.seed());
         List<Step> all = new ArrayList<>();
-        for (Incident incident : incidents) {
+        for (OrdinaryIncident incident : incidents) {
             for (PlannedFault fault : faultsOf(incident, cluster, random)) {
                 all.add(new Step(
                         incident,
@@ -89,13 +89,14 @@ final class IncidentFaults implements FaultSource {
         }
         controls = cluster;
         steps = List.copyOf(all);
-        return "through " + incidents.stream().map(Incident::label).collect(Collectors.joining(", then "));
+        return "through " + incidents.stream().map(OrdinaryIncident::label).collect(Collectors.joining(", then "));
     }
 
-    private List<PlannedFault> faultsOf(Incident incident, Controls cluster, Random random) {
+    private List<PlannedFault> faultsOf(OrdinaryIncident incident, Controls cluster, Random random) {
         FaultLabel label = FaultLabel.parse(incident.fault());
-        Failover failover = Failover.of(catalog, cluster);
-        boolean elects = incident == Incident.LEADER_LOSS && cluster.nodes().size() > 1;
+        FailoverHold failover = FailoverHold.of(catalog, cluster);
+        boolean elects =
+                incident == OrdinaryIncident.LEADER_LOSS && cluster.nodes().size() > 1;
         PlannedFault fault = new PlannedFault(
                 1,
                 Duration.ZERO,
@@ -106,7 +107,7 @@ final class IncidentFaults implements FaultSource {
                 Map.of(),
                 Optional.empty(),
                 failover.elected().filter(_ -> elects));
-        if (incident != Incident.ROLLING_RESTART) {
+        if (incident != OrdinaryIncident.ROLLING_RESTART) {
             return List.of(fault);
         }
         List<Node> order = new ArrayList<>(cluster.nodes());
@@ -132,7 +133,7 @@ final class IncidentFaults implements FaultSource {
         if (!awaitService(nemesis, feedback, "before the first incident")) {
             return;
         }
-        Incident previous = null;
+        OrdinaryIncident previous = null;
         for (Step step : steps) {
             if (step.unsupportedReason.isEmpty()) {
                 Duration due = nemesis.now().plus(step.incident == previous ? Duration.ZERO : LOAD);

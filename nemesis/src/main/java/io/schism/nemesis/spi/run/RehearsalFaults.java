@@ -92,7 +92,7 @@ final class RehearsalFaults implements FaultSource {
 
     /** Returns the faults of one change, as far as the cluster can take them. */
     private List<PlannedFault> accompanying(String change, List<String> families, Controls controls, Random random) {
-        Failover failover = Failover.of(catalog, controls);
+        FailoverHold failover = FailoverHold.of(catalog, controls);
         int nodes = controls.nodes().size();
         Trigger mixed = step(change, "serving", 1 + random.nextInt(Math.max(1, nodes - 1)));
         Predicate<PlannedFault> supported = fault -> catalog.variant(fault.fault(), fault.variant())

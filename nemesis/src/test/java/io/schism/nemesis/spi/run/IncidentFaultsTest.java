@@ -88,13 +88,13 @@ class IncidentFaultsTest {
                 play("incidents-power-crash", new SimulatedCluster(3).controls(Set.of()), () -> true);
 
         assertThat(begun()).containsExactly("kill@all");
-        assertThat(missing.map(lack -> ((Missing.Named) lack).name())).contains(Incident.POWER_FAILURE.label());
+        assertThat(missing.map(lack -> ((Missing.Named) lack).name())).contains(OrdinaryIncident.POWER_FAILURE.label());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"incidents", "incidents-", "incidents-restart-power", "power-failure", "incidents-flood"})
     void isNoOtherPlan(String name) {
-        assertThat(Incident.source(name, catalog)).isEmpty();
+        assertThat(OrdinaryIncident.source(name, catalog)).isEmpty();
     }
 
     private Optional<Missing> play(String plan, Controls controls, BooleanSupplier write) {
@@ -104,7 +104,7 @@ class IncidentFaultsTest {
                 return Duration.ofSeconds(3);
             }
         });
-        FaultSource source = Incident.source(plan, catalog).orElseThrow();
+        FaultSource source = OrdinaryIncident.source(plan, catalog).orElseThrow();
         source.prepare(new FaultSource.Context(
                 controls, Duration.ofHours(1), Duration.ZERO, 1, Path.of("unused"), _ -> {}, _ -> {}));
         long start = System.nanoTime();

@@ -2,7 +2,7 @@ package io.schism.results.spi.result;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.spi.Coverage;
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.results.spi.result.ScopeItem.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,7 +52,8 @@ public final class ScopeText {
     public static String name(ScopeItem item) {
         return switch (item.kind()) {
             case CHECK -> CheckKind.withId(item.id()).map(CheckKind::label).orElse(item.id());
-            case INCIDENT -> Incident.withId(item.id()).map(Incident::label).orElse(item.id());
+            case INCIDENT ->
+                OrdinaryIncident.withId(item.id()).map(OrdinaryIncident::label).orElse(item.id());
             case CONDITION -> Coverage.fromKey(item.id()).map(Coverage::label).orElse(item.id());
             case WORK -> Formats.count(item.checked()) + " of " + Formats.count(item.needed()) + " " + item.id();
             default -> item.id();

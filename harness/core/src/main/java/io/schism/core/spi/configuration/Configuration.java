@@ -35,7 +35,7 @@ public record Configuration(
      * @param file empty if it is no file
      * @param spelling empty if no key shows how it would write the timeouts
      */
-    public record Form(Optional<String> file, Optional<Spelling> spelling, Optional<Platform> platform) {
+    public record Form(Optional<String> file, Optional<TimeoutSpelling> spelling, Optional<Platform> platform) {
         public static final Form UNKNOWN = new Form(Optional.empty(), Optional.empty(), Optional.empty());
     }
 

@@ -145,7 +145,7 @@ final class ConfigurationReader {
                 .orElse(members.getFirst());
         return new Configuration.Form(
                 Optional.empty(),
-                Spelling.of(
+                TimeoutSpelling.of(
                         member,
                         keys,
                         program,

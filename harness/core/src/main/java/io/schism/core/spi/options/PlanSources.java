@@ -5,7 +5,7 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.run.FaultSource;
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
@@ -45,7 +45,7 @@ public final class PlanSources {
     public static Optional<FaultSource> generated(Plugins plugins, FaultPlan plan) {
         if (plan instanceof FaultPlan.Reference(String location) && location.startsWith(TestSpec.BUILTIN)) {
             String name = location.substring(TestSpec.BUILTIN.length());
-            return Rehearsal.source(name, plugins.faults()).or(() -> Incident.source(name, plugins.faults()));
+            return Rehearsal.source(name, plugins.faults()).or(() -> OrdinaryIncident.source(name, plugins.faults()));
         }
         return Optional.empty();
     }

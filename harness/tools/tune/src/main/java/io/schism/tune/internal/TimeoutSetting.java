@@ -7,7 +7,7 @@ import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
-import io.schism.core.spi.configuration.Spelling;
+import io.schism.core.spi.configuration.TimeoutSpelling;
 import io.schism.results.spi.spec.TestKey;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,7 +101,7 @@ public record TimeoutSetting(Duration election, Map<String, String> values) {
             Map<String, String> variables = new LinkedHashMap<>();
             system.serverOptions(values).forEach(option -> variables.put(option.variable(), option.value()));
             Path file = Path.of(conditions.options().get(TestKey.COMPOSE));
-            return Spelling.ofVariables(variables, TextFiles.read(file), conditions.system());
+            return TimeoutSpelling.ofVariables(variables, TextFiles.read(file), conditions.system());
         }
         return conditions.provider() instanceof TimeoutProperties system
                 ? system.timeoutProperties(values)

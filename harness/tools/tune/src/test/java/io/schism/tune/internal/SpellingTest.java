@@ -6,7 +6,7 @@ import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.core.spi.configuration.Configuration;
 import io.schism.core.spi.configuration.Platform;
-import io.schism.core.spi.configuration.Spelling;
+import io.schism.core.spi.configuration.TimeoutSpelling;
 import io.schism.core.spi.plugin.Plugins;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,7 +92,7 @@ class SpellingTest {
     void writesVariablesOfAnySystemAsTheComposeFileDoes(String environment, String expected) {
         String file = "services: {a: {image: any, environment: " + environment + "}}";
 
-        assertThat(Spelling.ofVariables(Map.of("KAFKA_FETCH_MS", "7000"), file, "kraft"))
+        assertThat(TimeoutSpelling.ofVariables(Map.of("KAFKA_FETCH_MS", "7000"), file, "kraft"))
                 .containsExactly(expected);
     }
 

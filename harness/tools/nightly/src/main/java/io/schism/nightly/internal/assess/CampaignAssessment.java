@@ -5,7 +5,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.nightly.internal.format.SummaryFile;
+import io.schism.nightly.internal.store.BugWarning;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -336,8 +336,8 @@ public final class CampaignAssessment {
     }
 
     /** Returns the known bugs that this campaign warns of. One that has failed it is not thereby known to be old. */
-    public List<SummaryFile.Listed> knownBugs() {
-        return ListedBug.stored(
+    public List<BugWarning> knownBugs() {
+        return ListedBug.warnings(
                 scope.knownBugs(), rejected().stream().map(FindingCard::bug).toList());
     }
 

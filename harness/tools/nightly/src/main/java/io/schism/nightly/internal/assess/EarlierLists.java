@@ -1,16 +1,11 @@
 package io.schism.nightly.internal.assess;
 
-import io.schism.nightly.internal.format.EarlierSummary;
-import io.schism.nightly.internal.format.SummaryFile;
+import io.schism.nightly.internal.store.BugWarning;
 import io.schism.nightly.internal.store.CampaignDirectory;
-import io.schism.nightly.internal.store.ClientHarm;
-import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.store.StoredJson;
+import io.schism.nightly.internal.store.NightSummary;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -18,7 +13,7 @@ import java.util.stream.Collectors;
 /** What earlier campaigns have tested and told the user. Reads their summaries only when asked. Thread-safe. */
 final class EarlierLists {
     private final List<Night> newestFirst = new ArrayList<>();
-    private final Map<CampaignDirectory, Optional<EarlierSummary>> summaries = new ConcurrentHashMap<>();
+    private final Map<CampaignDirectory, NightSummary> summaries = new ConcurrentHashMap<>();
 
     /** An earlier campaign, with what its conclusive runs have tested. */
     record Night(CampaignDirectory campaign, Set<IndexedRun.Subject> tested) {
@@ -44,32 +39,18 @@ final class EarlierLists {
                 .toList();
     }
 
-    /** Returns the summary of a campaign. It is empty if a cache has not kept that file, or if it is damaged. */
-    Optional<EarlierSummary> summaryOf(Night night) {
-        return summaries.computeIfAbsent(night.campaign, campaign -> {
-            try {
-                return StoredJson.readFile(campaign.path().resolve(EarlierSummary.NAME), EarlierSummary.class);
-            } catch (RunStoreException _) {
-                return Optional.empty();
-            }
-        });
+    NightSummary summaryOf(Night night) {
+        return summaries.computeIfAbsent(night.campaign, NightSummary::read);
     }
 
     /**
      * Returns whether an earlier campaign has warned of a known bug, with this harm or a worse one. A campaign that
      * has not kept its list is taken to have had the present one.
      */
-    boolean warnedOf(Sighting sighting, List<SummaryFile.Listed> present) {
+    boolean warnedOf(Sighting sighting, List<BugWarning> present) {
         return sighting.explained()
                 && on(List.of(sighting.system())).stream()
-                        .flatMap(night -> summaryOf(night).map(EarlierSummary::knownBugs).orElse(present).stream())
-                        .anyMatch(listed ->
-                                listed.id().equals(sighting.finding().bug()) && covers(listed, sighting.harm()));
-    }
-
-    private static boolean covers(SummaryFile.Listed listed, ClientHarm harm) {
-        return Arrays.stream(ClientHarm.values())
-                .filter(rated -> rated.id().equals(listed.harm()))
-                .allMatch(rated -> rated.compareTo(harm) <= 0);
+                        .flatMap(night -> summaryOf(night).knownBugs().orElse(present).stream())
+                        .anyMatch(warning -> warning.covers(sighting.finding().bug(), sighting.harm()));
     }
 }

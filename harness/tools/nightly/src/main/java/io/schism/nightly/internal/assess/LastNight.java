@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.assess;
 
-import io.schism.nightly.internal.format.EarlierSummary;
-import io.schism.nightly.internal.format.SummaryFile;
+import io.schism.nightly.internal.store.BugWarning;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.NightSummary;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
  * @param sameKnownBugs whether it has listed the same known bugs
  */
 public record LastNight(String name, Optional<String> status, List<String> otherBuilds, boolean sameKnownBugs) {
-    static Optional<LastNight> of(List<CampaignRun> runs, List<SummaryFile.Listed> known, EarlierLists earlier) {
+    static Optional<LastNight> of(List<CampaignRun> runs, List<BugWarning> known, EarlierLists earlier) {
         List<String> systems =
                 runs.stream().map(run -> run.tested().system()).distinct().toList();
         return earlier.on(systems).stream().findFirst().map(last -> {
-            Optional<EarlierSummary> summary = earlier.summaryOf(last);
+            NightSummary summary = earlier.summaryOf(last);
             Set<List<String>> builds = last.tested().stream()
                     .map(subject -> List.of(subject.target(), subject.build()))
                     .collect(Collectors.toSet());
@@ -32,7 +32,7 @@ public record LastNight(String name, Optional<String> status, List<String> other
                     .collect(Collectors.toSet());
             return new LastNight(
                     last.campaign().name(),
-                    summary.map(EarlierSummary::verdict),
+                    summary.status(),
                     runs.stream()
                             .filter(run -> !run.inconclusive()
                                     && !run.rehearsal()
@@ -41,7 +41,7 @@ public record LastNight(String name, Optional<String> status, List<String> other
                             .filter(software -> !same.contains(software))
                             .distinct()
                             .toList(),
-                    summary.map(EarlierSummary::knownBugs).equals(Optional.of(known)));
+                    summary.knownBugs().equals(Optional.of(known)));
         });
     }
 }

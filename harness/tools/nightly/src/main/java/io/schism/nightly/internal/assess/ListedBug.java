@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.assess;
 
-import io.schism.nightly.internal.format.SummaryFile;
+import io.schism.nightly.internal.store.BugWarning;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.spec.KnownBug;
 import java.util.Comparator;
@@ -30,13 +30,12 @@ public record ListedBug(KnownBug bug, String version, Optional<ClientHarm> harm)
     }
 
     /** Returns those that {@link #mayHarm}, by id and without some ids. */
-    static List<SummaryFile.Listed> stored(List<ListedBug> bugs, List<String> without) {
+    static List<BugWarning> warnings(List<ListedBug> bugs, List<String> without) {
         return bugs.stream()
                 .filter(listed -> listed.mayHarm() && !without.contains(listed.bug.id()))
-                .map(listed -> new SummaryFile.Listed(
-                        listed.bug.id(), listed.harm.map(ClientHarm::id).orElse("")))
+                .map(listed -> new BugWarning(listed.bug.id(), listed.harm))
                 .distinct()
-                .sorted(Comparator.comparing(SummaryFile.Listed::id))
+                .sorted(Comparator.comparing(BugWarning::id))
                 .toList();
     }
 

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.assess;
 
-import io.schism.nightly.internal.format.SummaryFile;
+import io.schism.nightly.internal.store.BugWarning;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.result.Finding;
@@ -29,11 +29,7 @@ import java.util.stream.Stream;
 public record Survey(List<CauseView> causes, long knownBugs, long documented, long unexplained, List<String> firstOn) {
 
     static Survey of(
-            Path directory,
-            List<CampaignRun> runs,
-            EarlierCampaigns earlier,
-            Gate gate,
-            List<SummaryFile.Listed> listed) {
+            Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate, List<BugWarning> listed) {
         EarlierFailures before = earlier.failures(gate);
         // A campaign that cannot be read may have tested any system, and seen any harm.
         boolean allRead = earlier.warnings().isEmpty();

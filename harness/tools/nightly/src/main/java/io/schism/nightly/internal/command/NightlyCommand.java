@@ -175,7 +175,7 @@ public final class NightlyCommand extends Subcommand {
         TestOptions.add(
                 command,
                 TestKey.AGAINST,
-                "Reference build or image, whose own failures do not fail the campaign; none to count every failure (default: the release that the build derives from). With another version, the upgrade is rehearsed.");
+                "Reference build or image, whose own failures do not fail a changed build; none to count every failure (default: the release that the build derives from). With another version, the upgrade is rehearsed.");
         TestOptions.add(
                 command,
                 TestKey.TARGET_NAME,

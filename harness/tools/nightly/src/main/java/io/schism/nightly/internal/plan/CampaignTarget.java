@@ -11,7 +11,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.CampaignScope;
@@ -203,7 +203,7 @@ public record CampaignTarget(
             lines.add("  upgrade    " + upgrade.describe() + ": rehearsed first, without and then under faults");
         }
         List<String> incidents =
-                IncidentRuns.on(this).stream().map(Incident::label).toList();
+                IncidentRuns.on(this).stream().map(OrdinaryIncident::label).toList();
         if (!incidents.isEmpty()) {
             lines.add("  incidents  " + String.join(", ", incidents));
         }
@@ -453,7 +453,7 @@ public record CampaignTarget(
         if (labels.size() == 1 && Rehearsal.among(labels).isPresent()) {
             return builds.rehearses();
         }
-        if (labels.equals(List.of(Incident.ID))) {
+        if (labels.equals(List.of(OrdinaryIncident.ID))) {
             return !IncidentRuns.on(this).isEmpty();
         }
         if (labels.equals(List.of(Scenarios.ID))) {

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.plan;
 
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.IncidentOutages;
 import io.schism.results.spi.result.Omission;
@@ -11,7 +11,7 @@ import io.schism.results.spi.result.ScopeItem.Kind;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Decides which ordinary {@link Incident}s a target has, and adds up those that its runs have checked. Stateless. */
+/** Decides which ordinary {@link OrdinaryIncident}s a target has, and adds up those that its runs have checked. Stateless. */
 final class IncidentRuns {
     /** The workloads that detect a lost write, the best first. The final reads of {@code set} cover every write. */
     private static final List<String> WORKLOADS = List.of("set", "append", "register");
@@ -19,16 +19,16 @@ final class IncidentRuns {
     private IncidentRuns() {}
 
     /** Returns the incidents whose faults the target has and the matrix selects, in order. */
-    static List<Incident> on(CampaignTarget target) {
-        return Stream.of(Incident.values())
+    static List<OrdinaryIncident> on(CampaignTarget target) {
+        return Stream.of(OrdinaryIncident.values())
                 .filter(incident -> target.faults().contains(incident.fault()))
-                .filter(incident ->
-                        incident != Incident.CRASH_OF_ALL || !target.faults().contains(Incident.POWER_FAILURE.fault()))
+                .filter(incident -> incident != OrdinaryIncident.CRASH_OF_ALL
+                        || !target.faults().contains(OrdinaryIncident.POWER_FAILURE.fault()))
                 .toList();
     }
 
     /** Returns the incidents of a target that none of these runs has checked. */
-    static List<Incident> unchecked(CampaignTarget target, List<CampaignRun> runs) {
+    static List<OrdinaryIncident> unchecked(CampaignTarget target, List<CampaignRun> runs) {
         return on(target).stream()
                 .filter(incident -> checks(incident, target, runs) == 0)
                 .toList();
@@ -49,21 +49,22 @@ final class IncidentRuns {
 
     /** Returns an item for each incident: its checks on a target, or why it has none. */
     static Scope scope(CampaignTarget target, List<CampaignRun> runs, boolean required) {
-        List<Incident> planned = on(target);
+        List<OrdinaryIncident> planned = on(target);
         Stream<ScopeItem> offered = planned.stream()
                 .map(incident -> ScopeItem.checked(Kind.INCIDENT, incident.id(), checks(incident, target, runs))
                         .needing(required ? 1 : 0))
                 .map(item -> item.isGap() ? item.because(Cause.NOT_REACHED, whyUnchecked(target, runs)) : item);
-        Stream<ScopeItem> leftOut = Stream.of(Incident.values())
-                .filter(incident -> incident != Incident.CRASH_OF_ALL && !planned.contains(incident))
+        Stream<ScopeItem> leftOut = Stream.of(OrdinaryIncident.values())
+                .filter(incident -> incident != OrdinaryIncident.CRASH_OF_ALL && !planned.contains(incident))
                 .map(incident -> leftOut(incident, target));
         return new Scope(Stream.concat(offered, leftOut).toList()).on(target.name());
     }
 
-    private static ScopeItem leftOut(Incident incident, CampaignTarget target) {
+    private static ScopeItem leftOut(OrdinaryIncident incident, CampaignTarget target) {
         Omission why = target.omissionOf(incident.fault())
                 .orElse(new Omission(Cause.TARGET, incident.fault() + " is not available"));
-        boolean replaced = incident == Incident.POWER_FAILURE && on(target).contains(Incident.CRASH_OF_ALL);
+        boolean replaced =
+                incident == OrdinaryIncident.POWER_FAILURE && on(target).contains(OrdinaryIncident.CRASH_OF_ALL);
         return ScopeItem.leftOut(
                 Kind.INCIDENT,
                 incident.id(),
@@ -91,7 +92,7 @@ final class IncidentRuns {
                 .toList();
     }
 
-    private static long checks(Incident incident, CampaignTarget target, List<CampaignRun> runs) {
+    private static long checks(OrdinaryIncident incident, CampaignTarget target, List<CampaignRun> runs) {
         return attempts(target, runs).stream()
                 .filter(run -> IncidentOutages.of(incident, run).isPresent())
                 .count();

@@ -4,7 +4,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.Upgrade;
@@ -108,7 +108,7 @@ public record PlannedRun(
         if (rehearsal.isPresent()) {
             return rehearsing(plugins, target, rehearsal.get(), workload, seed);
         }
-        if (faults.contains(Incident.ID)) {
+        if (faults.contains(OrdinaryIncident.ID)) {
             return throughIncidents(plugins, target, IncidentRuns.on(target), seed);
         }
         TestSpec test = target.options()
@@ -204,11 +204,13 @@ public record PlannedRun(
     }
 
     /** Returns a run of some incidents. It continues past a violation, because only its final reads show every loss. */
-    static PlannedRun throughIncidents(Plugins plugins, CampaignTarget target, List<Incident> incidents, long seed) {
+    static PlannedRun throughIncidents(
+            Plugins plugins, CampaignTarget target, List<OrdinaryIncident> incidents, long seed) {
         String workload = IncidentRuns.workload(target);
-        TestSpec test = selfEnding(plugins, target, Incident.plan(incidents), workload, seed)
+        TestSpec test = selfEnding(plugins, target, OrdinaryIncident.plan(incidents), workload, seed)
                 .withDefault(TestKey.FAIL_FAST, false);
-        return new PlannedRun(target.name(), workload, List.of(Incident.ID), List.of(CampaignRun.TEST), test, false);
+        return new PlannedRun(
+                target.name(), workload, List.of(OrdinaryIncident.ID), List.of(CampaignRun.TEST), test, false);
     }
 
     /** Returns the test of a built-in plan that ends its run. It has the user's settings, and no others. */
@@ -259,7 +261,7 @@ public record PlannedRun(
 
     /** See {@link CampaignRun#incidents}. */
     public boolean incidents() {
-        return faults.contains(Incident.ID);
+        return faults.contains(OrdinaryIncident.ID);
     }
 
     /** See {@link CampaignRun#endsItself}. */

@@ -9,7 +9,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.IndexedRun;
@@ -108,7 +108,7 @@ final class RunChooser {
             UnaryOperator<String> family = fault -> families.computeIfAbsent(fault, RunChooser::family);
             long total = 0;
             for (IndexedRun run : oldestFirst) {
-                if (run.planned() && !run.faults().contains(Incident.ID)) {
+                if (run.planned() && !run.faults().contains(OrdinaryIncident.ID)) {
                     Long number = ++total;
                     runs.merge(run.target(), 1L, Long::sum);
                     for (Pair pair : pairs(run.target(), run.workload(), run.faults(), family)) {

@@ -13,6 +13,7 @@ import io.schism.nightly.internal.assess.UpgradeAnswer;
 import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.nightly.internal.format.TargetLine;
 import io.schism.nightly.internal.store.CampaignMetrics;
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.ScopeItem;
@@ -60,7 +61,10 @@ final class CampaignSummary {
                 scope.lostNodes(),
                 map(scope.tested().items(), CampaignSummary::stored),
                 map(scope.upgrades(), answer -> stored(answer, assessed.isComplete())),
-                assessed.knownBugs());
+                map(
+                        assessed.knownBugs(),
+                        it -> new SummaryFile.Listed(
+                                it.id(), it.harm().map(ClientHarm::id).orElse(""))));
         return Json.indented(SummaryFile.FORMAT.write(summary)) + "\n";
     }
 

@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.base.spi.text.Formats;
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.nightly.internal.assess.CampaignAssessment;
 import io.schism.nightly.internal.assess.Completeness;
 import io.schism.nightly.internal.assess.FindingCard;
-import io.schism.nightly.internal.assess.Incidents;
+import io.schism.nightly.internal.assess.IncidentAnswer;
 import io.schism.nightly.internal.assess.LastNight;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.report.Banner.Remark;
@@ -51,29 +51,30 @@ final class Morning {
     }
 
     private Optional<Remark> incidents() {
-        List<Incidents> targets = Incidents.of(assessed.scope().tested(), assessed.runs());
+        List<IncidentAnswer> targets = IncidentAnswer.of(assessed.scope().tested(), assessed.runs());
         List<String> clauses = new ArrayList<>();
-        name(targets, Incidents::survived).ifPresent(names -> clauses.add("survived " + names));
-        name(targets, Incidents::withFailure)
+        name(targets, IncidentAnswer::survived).ifPresent(names -> clauses.add("survived " + names));
+        name(targets, IncidentAnswer::withFailure)
                 .ifPresent(names -> clauses.add("a failure occurred in a run with " + names));
         targets.stream()
                 .flatMap(target -> target.longestOutage().stream())
-                .max(Comparator.comparing(Incidents.Outage::duration))
+                .max(Comparator.comparing(IncidentAnswer.Outage::duration))
                 .ifPresent(outage -> clauses.add("the longest outage was "
                         + Formats.duration(outage.duration().toNanos()) + ", after "
                         + outage.incident().label()));
         name(
                         targets,
                         target -> target.notTried().stream()
-                                .map(Incidents.NotTried::incident)
+                                .map(IncidentAnswer.NotTried::incident)
                                 .toList())
                 .ifPresent(names -> clauses.add("not tried: " + names));
         return line("Incidents", clauses, "");
     }
 
     /** Names some incidents of each target, and counts the targets of those that not all have. */
-    private static Optional<String> name(List<Incidents> targets, Function<Incidents, List<Incident>> selected) {
-        Map<Incident, Long> counts = targets.stream()
+    private static Optional<String> name(
+            List<IncidentAnswer> targets, Function<IncidentAnswer, List<OrdinaryIncident>> selected) {
+        Map<OrdinaryIncident, Long> counts = targets.stream()
                 .flatMap(target -> selected.apply(target).stream())
                 .collect(Collectors.groupingBy(incident -> incident, TreeMap::new, Collectors.counting()));
         List<String> names = counts.entrySet().stream()

@@ -5,7 +5,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.nemesis.spi.run.Rehearsal;
 import io.schism.nightly.internal.format.EarlyTargets;
 import io.schism.nightly.internal.store.Explanation.Doubts;
@@ -331,9 +331,9 @@ public record CampaignRun(
         return Rehearsal.among(request.faults()).isPresent();
     }
 
-    /** Returns whether this is the run of the ordinary {@link Incident}s on its target. */
+    /** Returns whether this is the run of the ordinary {@link OrdinaryIncident}s on its target. */
     public boolean incidents() {
-        return request.faults().contains(Incident.ID);
+        return request.faults().contains(OrdinaryIncident.ID);
     }
 
     /** Returns whether its last fault has ended it, so that its time limit was only a bound. */

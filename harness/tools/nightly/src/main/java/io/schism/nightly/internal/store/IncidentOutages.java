@@ -2,7 +2,7 @@ package io.schism.nightly.internal.store;
 
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Extracts and reads the {@linkplain RunExecution#metrics metrics} of a run about its {@link Incident}s. */
+/** Extracts and reads the {@linkplain RunExecution#metrics metrics} of a run about its {@link OrdinaryIncident}s. */
 public final class IncidentOutages {
     /** The prefix of an incident's longest unavailability in milliseconds. The incident's id follows it. */
     private static final String OUTAGE = "incidentOutageMs.";
@@ -25,9 +25,9 @@ public final class IncidentOutages {
     public static Map<String, Double> metrics(
             List<String> members, List<FaultPeriod> faults, AvailabilityMetrics availability) {
         Map<String, Double> metrics = new HashMap<>();
-        for (Incident incident : Incident.values()) {
+        for (OrdinaryIncident incident : OrdinaryIncident.values()) {
             List<FaultPeriod> own = faults.stream()
-                    .filter(fault -> Incident.of(fault).equals(Optional.of(incident)))
+                    .filter(fault -> OrdinaryIncident.of(fault).equals(Optional.of(incident)))
                     .filter(fault -> fault.verified()
                             && fault.healed() != null
                             && fault.problem().isEmpty())
@@ -47,7 +47,7 @@ public final class IncidentOutages {
     }
 
     /** Returns the outage that an incident has caused; empty unless a conclusive or failing run has checked it. */
-    public static Optional<Duration> of(Incident incident, CampaignRun run) {
+    public static Optional<Duration> of(OrdinaryIncident incident, CampaignRun run) {
         return Optional.ofNullable(run.execution().metrics().get(OUTAGE + incident.id()))
                 .filter(_ -> !run.inconclusive() || run.hasFailure())
                 .map(millis -> Duration.ofMillis(Math.round(millis)));

@@ -1,16 +1,16 @@
 package io.schism.nightly.internal.execute;
 
-import static io.schism.nemesis.spi.run.Incident.CRASH_OF_ALL;
-import static io.schism.nemesis.spi.run.Incident.LEADER_LOSS;
-import static io.schism.nemesis.spi.run.Incident.POWER_FAILURE;
-import static io.schism.nemesis.spi.run.Incident.REPLACED_CONTAINER;
-import static io.schism.nemesis.spi.run.Incident.ROLLING_RESTART;
+import static io.schism.nemesis.spi.run.OrdinaryIncident.CRASH_OF_ALL;
+import static io.schism.nemesis.spi.run.OrdinaryIncident.LEADER_LOSS;
+import static io.schism.nemesis.spi.run.OrdinaryIncident.POWER_FAILURE;
+import static io.schism.nemesis.spi.run.OrdinaryIncident.REPLACED_CONTAINER;
+import static io.schism.nemesis.spi.run.OrdinaryIncident.ROLLING_RESTART;
 import static io.schism.nightly.internal.execute.SimulatedCampaign.INCONCLUSIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.spi.run.Incident;
-import io.schism.nightly.internal.assess.Incidents;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
+import io.schism.nightly.internal.assess.IncidentAnswer;
 import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.nightly.internal.budget.StoredRuns;
 import io.schism.nightly.internal.execute.SimulatedCampaign.Call;
@@ -76,7 +76,7 @@ class IncidentCampaignTest {
         assertThat(report.status()).isEqualTo("valid");
         assertThat(incidents(report).survived()).isEqualTo(SimulatedIncidents.of(first.test()));
         assertThat(incidents(report).longestOutage())
-                .contains(new Incidents.Outage(ROLLING_RESTART, Duration.ofSeconds(6)));
+                .contains(new IncidentAnswer.Outage(ROLLING_RESTART, Duration.ofSeconds(6)));
     }
 
     @Test
@@ -269,7 +269,7 @@ class IncidentCampaignTest {
     @Test
     void longCampaignOnAnUpgradeHasThemAfterItsRehearsals() {
         assertThat(rehearse(Duration.ofHours(1)).assessed().runs())
-                .extracting(run -> run.request().faults().contains(Incident.ID))
+                .extracting(run -> run.request().faults().contains(OrdinaryIncident.ID))
                 .containsExactly(false, false, true, false);
     }
 
@@ -286,8 +286,8 @@ class IncidentCampaignTest {
         return campaign.run(_ -> List.of());
     }
 
-    private static Incidents incidents(CampaignReport report) {
-        return Incidents.of(
+    private static IncidentAnswer incidents(CampaignReport report) {
+        return IncidentAnswer.of(
                         report.assessed().scope().tested(), report.assessed().runs())
                 .getFirst();
     }

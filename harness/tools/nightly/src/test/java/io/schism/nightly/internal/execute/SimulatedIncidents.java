@@ -7,7 +7,7 @@ import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -31,19 +31,19 @@ final class SimulatedIncidents {
     /** The number of faults after which a run gives up. */
     int maxFaults = Integer.MAX_VALUE;
 
-    Set<Incident> unverified = Set.of();
+    Set<OrdinaryIncident> unverified = Set.of();
 
     /** The incidents after which no client is served. */
-    Set<Incident> unserved = Set.of();
+    Set<OrdinaryIncident> unserved = Set.of();
 
-    private record Fault(Incident incident, List<String> targets) {}
+    private record Fault(OrdinaryIncident incident, List<String> targets) {}
 
     /** Returns the incidents of a test; none if it has another plan. */
-    static List<Incident> of(TestSpec test) {
+    static List<OrdinaryIncident> of(TestSpec test) {
         return test.find(TestKey.PLAN).orElse(null) instanceof FaultPlan.Reference(String name)
-                        && name.startsWith(TestSpec.BUILTIN + Incident.ID)
+                        && name.startsWith(TestSpec.BUILTIN + OrdinaryIncident.ID)
                 ? Stream.of(name.split("-"))
-                        .flatMap(id -> Incident.withId(id).stream())
+                        .flatMap(id -> OrdinaryIncident.withId(id).stream())
                         .toList()
                 : List.of();
     }
@@ -62,7 +62,7 @@ final class SimulatedIncidents {
      */
     String script() {
         List<String> lines = new ArrayList<>();
-        CheckResult result = play(List.of(Incident.values()), lines);
+        CheckResult result = play(List.of(OrdinaryIncident.values()), lines);
         return """
                 if grep -q builtin:incidents "$last/../last-test.yaml"; then
                   echo '%s' > "$run/faults.jsonl"
@@ -71,7 +71,7 @@ final class SimulatedIncidents {
                 """.formatted(String.join("\n", lines), Json.line(result.details()));
     }
 
-    private CheckResult play(List<Incident> incidents, List<String> lines) {
+    private CheckResult play(List<OrdinaryIncident> incidents, List<String> lines) {
         List<AvailabilityMetrics.Downtime> downtimes = new ArrayList<>();
         for (Fault fault : incidents.stream()
                 .flatMap(SimulatedIncidents::faultsOf)
@@ -97,8 +97,8 @@ final class SimulatedIncidents {
                         null, null, null, Optional.empty(), Optional.empty(), null, 0, Map.of(), downtimes));
     }
 
-    private static Stream<Fault> faultsOf(Incident incident) {
-        return incident == Incident.ROLLING_RESTART
+    private static Stream<Fault> faultsOf(OrdinaryIncident incident) {
+        return incident == OrdinaryIncident.ROLLING_RESTART
                 ? MEMBERS.stream().map(member -> new Fault(incident, List.of(member)))
                 : Stream.of(new Fault(incident, incident.hitsEveryMember() ? MEMBERS : List.of("n1")));
     }

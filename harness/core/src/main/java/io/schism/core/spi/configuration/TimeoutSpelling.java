@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * How a configuration writes the timeouts, or would write them beside its other keys. It holds no value of the
  * configuration. Immutable.
  */
-public final class Spelling {
+public final class TimeoutSpelling {
     /** The last two words of a key, by which it is recognized under any prefix and in any case. */
     private static final Pattern LAST_WORDS = Pattern.compile("(.*?)([A-Za-z]+)[-_.]([A-Za-z]+)");
 
@@ -34,7 +34,7 @@ public final class Spelling {
     /** The user's keys, by those that the deployment suggests. */
     private final Map<String, Key> keys;
 
-    private Spelling(DeploymentProfile deployment, String program, Map<String, Key> keys) {
+    private TimeoutSpelling(DeploymentProfile deployment, String program, Map<String, Key> keys) {
         this.deployment = deployment;
         this.program = program;
         this.keys = Map.copyOf(keys);
@@ -46,7 +46,7 @@ public final class Spelling {
      * @param isTimeout tells whether an entry sets a timeout
      * @param ofServer tells whether the server itself reads a key
      */
-    static Optional<Spelling> of(
+    static Optional<TimeoutSpelling> of(
             Section member,
             DeploymentProfile deployment,
             String program,
@@ -90,7 +90,7 @@ public final class Spelling {
             }
             key.ifPresent(found -> keys.put(wanted.key(), found));
         }
-        return Optional.of(new Spelling(deployment, program, keys)).filter(_ -> !keys.isEmpty());
+        return Optional.of(new TimeoutSpelling(deployment, program, keys)).filter(_ -> !keys.isEmpty());
     }
 
     /**

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param elected the event that ends it early; empty if the cluster reports no roles
  */
-record Failover(Duration electionTimeout, Optional<Trigger> elected) {
+record FailoverHold(Duration electionTimeout, Optional<Trigger> elected) {
     private static final Duration ASSUMED_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     /** A randomized timeout lasts up to twice as long, and the first vote may be split. */
@@ -21,9 +21,9 @@ record Failover(Duration electionTimeout, Optional<Trigger> elected) {
 
     private static final Trigger NEW_LEADER = new Trigger("role", Map.of("role", "leader", "node", "other"));
 
-    static Failover of(FaultCatalog catalog, Controls controls) {
+    static FailoverHold of(FaultCatalog catalog, Controls controls) {
         ClusterView cluster = controls.cluster();
-        return new Failover(
+        return new FailoverHold(
                 cluster.electionTimeout().orElse(ASSUMED_ELECTION_TIMEOUT.multipliedBy(cluster.timeScale())),
                 Optional.of(NEW_LEADER)
                         .filter(event -> catalog.source(event)

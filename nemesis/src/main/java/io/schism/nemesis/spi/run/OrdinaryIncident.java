@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** An ordinary incident, which every production cluster has to survive. A run has them in the order of the constants. */
-public enum Incident {
+public enum OrdinaryIncident {
     POWER_FAILURE("power", "a power failure of all members", "power@all"),
     /** Stands in for a {@link #POWER_FAILURE} where unsynced writes cannot be discarded. */
     CRASH_OF_ALL("crash", "a kill of all members", "kill@all"),
@@ -26,19 +26,19 @@ public enum Incident {
     private final String label;
     private final String fault;
 
-    Incident(String id, String label, String fault) {
+    OrdinaryIncident(String id, String label, String fault) {
         this.id = id;
         this.label = label;
         this.fault = fault;
     }
 
     /** Returns the incident that has an id. */
-    public static Optional<Incident> withId(String id) {
+    public static Optional<OrdinaryIncident> withId(String id) {
         return Stream.of(values()).filter(each -> each.id.equals(id)).findFirst();
     }
 
     /** Returns the incident of which a fault is a part, by its effects and its target; empty if it stops no member. */
-    public static Optional<Incident> of(FaultPeriod fault) {
+    public static Optional<OrdinaryIncident> of(FaultPeriod fault) {
         if (!fault.has(Effect.KILLS)) {
             return Optional.empty();
         }
@@ -54,13 +54,13 @@ public enum Incident {
     }
 
     /** Returns the name of the built-in plan that has some incidents, such as {@code incidents-power-restart}. */
-    public static String plan(Collection<Incident> incidents) {
-        return incidents.stream().sorted().map(Incident::id).collect(Collectors.joining("-", ID + "-", ""));
+    public static String plan(Collection<OrdinaryIncident> incidents) {
+        return incidents.stream().sorted().map(OrdinaryIncident::id).collect(Collectors.joining("-", ID + "-", ""));
     }
 
     /** Returns the faults of the built-in {@link #plan} with a name; empty for any other plan. */
     public static Optional<FaultSource> source(String plan, FaultCatalog catalog) {
-        List<Incident> named = Stream.of(values())
+        List<OrdinaryIncident> named = Stream.of(values())
                 .filter(each -> List.of(plan.split("-")).contains(each.id))
                 .toList();
         return !named.isEmpty() && plan(named).equals(plan)

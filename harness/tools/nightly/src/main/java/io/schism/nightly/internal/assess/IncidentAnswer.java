@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.assess;
 
-import io.schism.nemesis.spi.run.Incident;
+import io.schism.nemesis.spi.run.OrdinaryIncident;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.IncidentOutages;
 import io.schism.results.spi.result.Omission;
@@ -20,19 +20,19 @@ import java.util.Optional;
  * @param notTried those that no run has checked
  * @param longestOutage among the checked ones; empty if there is none
  */
-public record Incidents(
+public record IncidentAnswer(
         String target,
-        List<Incident> survived,
-        List<Incident> withFailure,
+        List<OrdinaryIncident> survived,
+        List<OrdinaryIncident> withFailure,
         List<NotTried> notTried,
         Optional<Outage> longestOutage) {
     /** An incident that was left out, not reached or not completed. The detail of {@code why} is a clause. */
-    public record NotTried(Incident incident, Omission why) {}
+    public record NotTried(OrdinaryIncident incident, Omission why) {}
 
     /** The longest time for which an incident has left reads or writes without a success. */
-    public record Outage(Incident incident, Duration duration) {}
+    public record Outage(OrdinaryIncident incident, Duration duration) {}
 
-    public Incidents {
+    public IncidentAnswer {
         survived = List.copyOf(survived);
         withFailure = List.copyOf(withFailure);
         notTried = List.copyOf(notTried);
@@ -44,7 +44,7 @@ public record Incidents(
      * @param scope {@link CampaignScope#tested}
      * @param runs the runs of the campaign, as the gate has assessed them
      */
-    public static List<Incidents> of(Scope scope, List<CampaignRun> runs) {
+    public static List<IncidentAnswer> of(Scope scope, List<CampaignRun> runs) {
         List<ScopeItem> items = scope.items().stream()
                 .filter(item -> item.kind() == ScopeItem.Kind.INCIDENT)
                 .toList();
@@ -62,11 +62,11 @@ public record Incidents(
                 .toList();
     }
 
-    private static Incidents on(String target, List<ScopeItem> items, List<CampaignRun> runs) {
-        List<Incident> checked = new ArrayList<>();
+    private static IncidentAnswer on(String target, List<ScopeItem> items, List<CampaignRun> runs) {
+        List<OrdinaryIncident> checked = new ArrayList<>();
         List<NotTried> notTried = new ArrayList<>();
         for (ScopeItem item : items) {
-            Incident incident = Incident.withId(item.id()).orElseThrow();
+            OrdinaryIncident incident = OrdinaryIncident.withId(item.id()).orElseThrow();
             if (item.isGap()) {
                 notTried.add(new NotTried(incident, item.omission().orElse(new Omission(item.cause(), ""))));
             } else {
@@ -79,6 +79,7 @@ public record Incidents(
                         .flatMap(run -> IncidentOutages.of(incident, run).stream())
                         .map(duration -> new Outage(incident, duration)))
                 .max(Comparator.comparing(Outage::duration));
-        return new Incidents(target, failed ? List.of() : checked, failed ? checked : List.of(), notTried, longest);
+        return new IncidentAnswer(
+                target, failed ? List.of() : checked, failed ? checked : List.of(), notTried, longest);
     }
 }
