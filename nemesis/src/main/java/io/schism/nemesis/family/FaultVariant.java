@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * One variant of a fault family. This description is the single source for plan validation, the required controls,
@@ -166,22 +167,30 @@ public final class FaultVariant {
      * Called before the run.
      */
     public Optional<String> unsupportedReason(Controls controls) {
-        int nodes = controls.nodes().size();
-        if (nodes < minNodes) {
-            return Optional.of("requires at least " + minNodes + " nodes, but the cluster has " + nodes
-                    + "; use --nodes " + Math.max(minNodes, 3));
-        }
-        return needs.values().stream()
-                .flatMap(need -> need.apply(controls).stream())
-                .findFirst()
+        return tooFewNodes(minNodes, controls)
+                .or(() -> needs.values().stream()
+                        .flatMap(need -> need.apply(controls).stream())
+                        .findFirst())
                 .or(() -> unsupportedReason(controls.processes()))
                 .or(() -> controls.cluster().rolesUnsupportedReason().filter(reason -> aimsAtRole));
     }
 
-    /** Like {@link #unsupportedReason(Controls)}, for a planned fault, which may name a role. */
+    /** Like {@link #unsupportedReason(Controls)}, for a planned fault, which may name a target or a role. */
     public Optional<String> unsupportedReason(PlannedFault planned, Controls controls) {
         return unsupportedReason(controls)
+                .or(() -> Stream.of(Target.values())
+                        .filter(named -> named.id().equals(planned.parameters().get(PlannedFault.TARGET)))
+                        .findFirst()
+                        .flatMap(named -> tooFewNodes(named.minNodes(), controls)))
                 .or(() -> controls.cluster().rolesUnsupportedReason().filter(reason -> planned.namesRole()));
+    }
+
+    private static Optional<String> tooFewNodes(int needed, Controls controls) {
+        int nodes = controls.nodes().size();
+        return nodes >= needed
+                ? Optional.empty()
+                : Optional.of("requires at least " + needed + " nodes, but the cluster has " + nodes + "; use --nodes "
+                        + Math.max(needed, 3));
     }
 
     private Optional<String> unsupportedReason(SharedProcesses processes) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -220,6 +221,19 @@ class FaultCatalogTest {
                 .hasMessage(
                         "fault (partition:halves) is not supported here: requires at least 2 nodes, but the cluster has 1;"
                                 + " use --nodes 3");
+    }
+
+    @Test
+    void followerAsAParameterNeedsASecondNode() {
+        FaultVariant kill = catalog.variant("kill", "one");
+        Controls alone = new SimulatedCluster(1).controls();
+        Function<String, PlannedFault> at =
+                target -> plan("kill", "one", Map.of("target", target)).faults().getFirst();
+
+        assertThat(kill.unsupportedReason(at.apply("follower"), alone))
+                .contains("requires at least 2 nodes, but the cluster has 1; use --nodes 3");
+        assertThat(kill.unsupportedReason(at.apply("one"), alone)).isEmpty();
+        assertThat(kill.unsupportedReason(at.apply("follower"), controls)).isEmpty();
     }
 
     @Test
