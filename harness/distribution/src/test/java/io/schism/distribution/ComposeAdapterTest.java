@@ -44,7 +44,10 @@ class ComposeAdapterTest {
         Plugins plugins = Plugins.load(getClass().getClassLoader(), List.of(new Product()));
 
         List<CampaignTarget> targets = TargetResolver.preview(
-                new MatrixOptions(Optional.of(matrix), TestSpec.EMPTY, List.of(), Map.of()).read(plugins), line -> {});
+                new MatrixOptions(Optional.of(matrix), TestSpec.EMPTY, List.of(), Map.of())
+                        .read(plugins)
+                        .withBuildsAt(Map.of()),
+                line -> {});
 
         assertThat(targets.get(0).faults())
                 .contains("kill@one", "service:kill")

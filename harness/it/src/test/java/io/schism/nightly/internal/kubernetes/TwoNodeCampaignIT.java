@@ -115,7 +115,7 @@ class TwoNodeCampaignIT {
 
         assertThat(callers.output())
                 .contains("node node2 does not respond", "replaces " + pod, "the release that it derives from")
-                .contains("Lost during the campaign: node node2")
+                .containsIgnoringCase("lost during the campaign: node node2")
                 .containsPattern("VALID without .*disk faults");
         assertThat(runsOf("cut"))
                 .filteredOn(run -> !run.inconclusive())

@@ -67,7 +67,7 @@ final class Morning {
                         target -> target.notTried().stream()
                                 .map(IncidentAnswer.NotTried::incident)
                                 .toList())
-                .ifPresent(names -> clauses.add("not tried: " + names));
+                .ifPresent(names -> clauses.add("not checked: " + names));
         return line("Incidents", clauses, "");
     }
 

@@ -34,7 +34,6 @@ import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -59,12 +58,9 @@ import java.util.stream.Stream;
  */
 public final class Triage {
 
-    /** The reproducers of entries may take {@code budget / CANARY_BUDGET_DIVISOR}. */
-    private static final int CANARY_BUDGET_DIVISOR = 5;
-
     private final Plugins plugins;
     private final BugCatalog catalog;
-    private final EntryCanaries canaries;
+    private final EntryLapses lapses;
     private final List<String> schism;
     private final Function<Path, Runner> runners;
     private final List<CampaignTarget> targets;
@@ -126,10 +122,14 @@ public final class Triage {
         this.progress = progress;
         this.catalog = BugCatalog.of(plugins);
         this.settings = new SettingTriage(plugins, catalog, this.targets, campaignDirectory, progress);
-        this.canaries = new EntryCanaries(
-                time.total().dividedBy(CANARY_BUDGET_DIVISOR),
+        this.lapses = new EntryLapses(
+                plugins,
+                this.schism,
+                this.targets,
+                campaignDirectory,
+                time,
                 () -> holdsAlone(() -> time.hasTimeForRun(Duration.ZERO)),
-                line -> progress.accept("        " + line));
+                progress);
     }
 
     /** Sets what to do before the trials of a failure, during which the campaign may be killed. */
@@ -154,7 +154,7 @@ public final class Triage {
     /** Stops the current replay, if there is one. */
     public void stop() {
         stopTrials.run();
-        canaries.stop();
+        lapses.stop();
     }
 
     /**
@@ -357,7 +357,7 @@ public final class Triage {
         CampaignRun run = recorded;
         for (Finding decision : gate.decide(recorded)) {
             Optional<ReferenceEvidence> revised =
-                    decision.passes() ? lapse(run, decision.id(), gate.baseline()) : Optional.empty();
+                    decision.passes() ? lapses.of(run, decision.id(), gate.baseline()) : Optional.empty();
             if (revised.isPresent()) {
                 run = run.withComparison(decision.failures(), revised.get());
                 campaignDirectory.update(run);
@@ -365,39 +365,6 @@ public final class Triage {
             }
         }
         return run;
-    }
-
-    /** Returns the evidence against an accepted failure whose entry has a reproducer that passes. */
-    private Optional<ReferenceEvidence> lapse(CampaignRun run, String id, Baseline baseline) {
-        CampaignTarget target = CampaignTarget.named(run.target(), targets).orElse(null);
-        if (target == null || !run.plannedTest() || run.rehearsal() || time.stopped()) {
-            return Optional.empty();
-        }
-        Optional<KnownBug> own = baseline.find(id)
-                .filter(entry -> !entry.builtin() && entry.reproducer().isPresent());
-        // The settings of a target could keep a shipped reproducer from showing a bug that the build has.
-        TestSpec overrides = own.isPresent()
-                ? target.replayOverrides()
-                : target.replayOverrides().without(TestKey.SET);
-        Replayer.Options options = new Replayer.Options(
-                plugins, schism, overrides, campaignDirectory.path().resolve("reproducers"));
-        return own.or(() -> catalog.find(id).filter(bug -> !bug.documented() && mayHaveFixed(run, bug)))
-                .flatMap(bug -> canaries.lapse(
-                        target.name(),
-                        bug.with("system", target.options().get(TestKey.SYSTEM)),
-                        own.isEmpty(),
-                        options));
-    }
-
-    /** An unmodified release keeps the bugs that are listed for its version, but a newer one may have a fix. */
-    private boolean mayHaveFixed(CampaignRun run, KnownBug bug) {
-        return run.trustedDirectory()
-                .map(campaignDirectory.path()::resolve)
-                .filter(directory -> Files.exists(directory.resolve("run.json")))
-                .flatMap(directory -> RunStore.open(directory).readInfo())
-                .filter(info -> !KnownBugs.isRelease(info.versions())
-                        || bug.caveat(info.softwareVersion()).isPresent())
-                .isPresent();
     }
 
     private boolean isRetryOf(String id, CampaignRun run) {

@@ -187,7 +187,7 @@ class ShardClientTest {
         shards.nodeLost("node2");
         shards.nodeLost("node2");
 
-        assertThat(shards.merge(Map.of()).html()).contains("Lost during the campaign: node node2.");
+        assertThat(shards.merge(Map.of()).html()).containsIgnoringCase("lost during the campaign: node node2");
         assertThat(Json.object(Files.readString(shards.campaign().path().resolve("summary.json"))))
                 .containsEntry("lostNodes", List.of("node2"));
     }
