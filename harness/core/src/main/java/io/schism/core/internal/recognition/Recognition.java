@@ -1,6 +1,7 @@
 package io.schism.core.internal.recognition;
 
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.bugs.ReleasedPrograms;
 import io.schism.api.spi.bugs.Violation;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
@@ -177,7 +178,11 @@ public final class Recognition {
             }
             if (!first.documented() && !KnownBugs.isRelease(run.info().versions())) {
                 reason += "; but this build is not known to be a release, so it may have another bug with these"
-                        + " symptoms. To accept it, pass --baseline a file with the line \"- {id: " + first.id()
+                        + " symptoms"
+                        + Optional.ofNullable(run.info().versions().get(ReleasedPrograms.WHY_CUSTOM))
+                                .map(why -> " (" + why + ")")
+                                .orElse("")
+                        + ". To accept it, pass --baseline a file with the line \"- {id: " + first.id()
                         + ", reason: WHY}\"";
             }
             return Optional.of(

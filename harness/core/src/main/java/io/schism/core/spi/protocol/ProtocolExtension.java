@@ -2,6 +2,8 @@ package io.schism.core.spi.protocol;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.bugs.ReleasedPrograms;
+import io.schism.api.spi.environment.ServerDigests;
 import io.schism.api.spi.event.EventChecker;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent;
@@ -24,6 +26,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.recognition.ApplicableBugs;
+import io.schism.core.internal.recognition.BuildByContent;
 import io.schism.core.internal.replica.RoleWatch;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.Polling;
@@ -79,6 +82,7 @@ public final class ProtocolExtension implements RunExtension {
     private volatile Optional<Tappable.Bypass> passedThrough = Optional.empty();
     private Supplier<Optional<Tappable.Bypass>> tlsPassedThrough = Optional::empty;
     private volatile List<String> images = List.of();
+    private volatile Map<String, String> build = Map.of();
     private volatile int groupCount;
 
     /** When a node first lost its data directory. No known bug excuses what follows. */
@@ -183,6 +187,18 @@ public final class ProtocolExtension implements RunExtension {
         excusable = null;
     }
 
+    /** Compares the programs of the started nodes with the release that their image claims to contain. */
+    public void observePrograms(Environment environment) {
+        if (system instanceof ReleasedPrograms released && environment instanceof ServerDigests nodes) {
+            released.claimedRelease().ifPresent(release -> observeBuild(BuildByContent.of(release, nodes)));
+        }
+    }
+
+    private synchronized void observeBuild(Map<String, String> found) {
+        build = found;
+        excusable = null;
+    }
+
     /**
      * Returns what the running nodes show about the software: their images, and the library that was recognized in a
      * product. It takes precedence over the system's description. Thread-safe.
@@ -200,6 +216,7 @@ public final class ProtocolExtension implements RunExtension {
             // The system has examined only the image of the first node.
             versions.put(KnownBugs.BUILD, KnownBugs.CUSTOM);
         }
+        versions.putAll(build);
         return versions;
     }
 

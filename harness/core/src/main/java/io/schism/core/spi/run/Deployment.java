@@ -166,6 +166,7 @@ final class Deployment implements AutoCloseable {
         startTime = environment instanceof AwaitsNodes waited ? waited.awaitedStart() : Duration.ZERO;
         Node leader = timed(() -> Optional.of(awaitReady())).orElseThrow();
         protocol().observeImages(environment.imageIds());
+        protocol().observePrograms(environment);
         boolean knewLeader = Leadership.of(system).knowsLeader();
         Lifecycle.of(system)
                 .setUp(

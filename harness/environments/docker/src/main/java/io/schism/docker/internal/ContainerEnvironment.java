@@ -4,6 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.InternalFailure;
+import io.schism.api.spi.environment.ServerDigests;
 import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.storage.DeclaredStorage;
 import io.schism.api.spi.storage.Medium;
@@ -61,7 +62,7 @@ import java.util.stream.Stream;
  * {@code ./schism clean} use to remove it.
  */
 abstract class ContainerEnvironment
-        implements Environment, Tappable, RunExtension, ContainerProcesses.Owner, DeclaredStorage.Owner {
+        implements Environment, ServerDigests, Tappable, RunExtension, ContainerProcesses.Owner, DeclaredStorage.Owner {
     final DockerEngine engine;
     final DockerClient client;
     final Helpers helpers;
@@ -374,6 +375,16 @@ abstract class ContainerEnvironment
     @Override
     public List<String> imageIds() {
         return nodes().stream().map(processes::imageId).distinct().toList();
+    }
+
+    @Override
+    public Set<String> serverDigests() {
+        ServerPrograms programs = new ServerPrograms(client, helpers);
+        Map<Node, Set<String>> found = new ConcurrentHashMap<>();
+        await(inParallel(nodes, node -> found.put(node, programs.digests(sidecar(node), processes.imageId(node)))));
+        return found.containsValue(Set.of())
+                ? Set.of()
+                : Set.copyOf(found.values().stream().flatMap(Set::stream).toList());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.bugs.ReleasedPrograms;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent;
@@ -114,6 +115,7 @@ public final class EtcdSystem
                 FaultControls,
                 RunExtension,
                 PeerTls,
+                ReleasedPrograms,
                 RaftProtocol {
 
     private static final Duration RESTORED_START_STAGGER = Duration.ofSeconds(2);
@@ -225,6 +227,12 @@ public final class EtcdSystem
             description.put(EtcdSettings.ELECTION_TIMEOUT.name(), Durations.format(electionTimeout()));
         }
         return description;
+    }
+
+    /** The nodes show nothing about an image that they change to later. */
+    @Override
+    public Optional<Claimed> claimedRelease() {
+        return upgradeTarget.stream().allMatch(EtcdRelease::isUnmodified) ? release.claimed() : Optional.empty();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.schism.etcd.internal.release;
 
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.bugs.ReleasedPrograms;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.spi.server.EtcdVersion;
@@ -116,10 +117,20 @@ public record EtcdRelease(
     }
 
     /**
-     * Returns whether this is known to be the release of its version. Any image but its official one may be patched.
+     * Returns whether this is known to be the release of its version. Any image but its official one may be
+     * patched, until its nodes are seen to run the {@link #claimed} release.
      */
     public boolean isUnmodified() {
         return image.isPresent() ? official : EtcdReleases.ofThisMachine().isRelease(program);
+    }
+
+    /** Returns the release of the version that an image reports; empty for the official image and a local binary. */
+    public Optional<ReleasedPrograms.Claimed> claimed() {
+        return image.filter(any -> !official)
+                .map(any -> new ReleasedPrograms.Claimed(
+                        "etcd " + version.text(),
+                        EtcdReleases.ofThisMachine().programsOf(version),
+                        EtcdReleases.fetchCommand(version.text())));
     }
 
     /** Returns the official image of this release, or empty if the binary may be patched. */

@@ -80,6 +80,25 @@ public final class EtcdReleases {
         }
     }
 
+    /** Returns this machine's released binaries of exactly one version. */
+    List<Path> programsOf(EtcdVersion version) {
+        return Stream.concat(
+                        searched.stream().map(releases -> releases.resolve(version.text(), EtcdRelease.PROGRAM)),
+                        Stream.of(Path.of("/usr/bin", EtcdRelease.PROGRAM))
+                                .filter(binary -> isPackaged(binary, version)))
+                .filter(Files::isExecutable)
+                .toList();
+    }
+
+    private boolean isPackaged(Path binary, EtcdVersion version) {
+        try {
+            return isRelease(binary.toString())
+                    && EtcdVersion.of(binary.toString()).text().equals(version.text());
+        } catch (EnvironmentException broken) {
+            return false;
+        }
+    }
+
     /** Returns the path of a binary from the PATH in Schism's image, at which it is a release only if it is one here. */
     public String pathInImage(Path binary) {
         return (isRelease(binary.toString()) ? "/usr/bin/" : "/usr/local/bin/") + binary.getFileName();

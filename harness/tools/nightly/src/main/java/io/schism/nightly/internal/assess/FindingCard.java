@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.assess;
 
+import io.schism.api.spi.bugs.ReleasedPrograms;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Fingerprint;
@@ -14,6 +15,8 @@ import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.SideBySideCard;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
@@ -225,14 +228,37 @@ public record FindingCard(
                 stored.map(Failure.Card::consequences).orElse(""),
                 // Only a new failure has a first bad build, unless the user's files cause it.
                 // A rehearsal only starts on its build, which is therefore not to blame.
-                builds.isEmpty()
-                                || run.rehearsal()
-                                || decision.status() != Status.NEW
-                                || OwnCause.of(decision.lead()).isPresent()
-                        ? run.build()
-                        : run.build() + "; " + builds,
+                (builds.isEmpty()
+                                        || run.rehearsal()
+                                        || decision.status() != Status.NEW
+                                        || OwnCause.of(decision.lead()).isPresent()
+                                ? run.build()
+                                : run.build() + "; " + builds)
+                        + whyNotExcused(directory, run, decision),
                 RunLinks.report(directory, run),
                 command);
+    }
+
+    /** Says why a known bug counts in an image, if that was not found to contain a release; otherwise empty. */
+    private static String whyNotExcused(Path directory, CampaignRun run, Finding decision) {
+        if (decision.passes()
+                || decision.failure().bug().isEmpty()
+                || decision.failure().comparison() instanceof ReferenceEvidence.Sampled
+                || OwnCause.of(decision.lead()).isPresent()) {
+            return "";
+        }
+        try {
+            return run.trustedDirectory()
+                    .map(directory::resolve)
+                    .filter(stored -> Files.exists(stored.resolve("run.json")))
+                    .flatMap(stored -> RunStore.open(stored).readInfo())
+                    .map(info -> info.versions().get(ReleasedPrograms.WHY_CUSTOM))
+                    .map(why -> "; this known bug is excused only in a release, but " + why
+                            + "; to keep this build as it is, use the accept command")
+                    .orElse("");
+        } catch (RunStoreException damaged) {
+            return "";
+        }
     }
 
     /** Returns the reproducer of a failure in a run, relative to the campaign's directory. */

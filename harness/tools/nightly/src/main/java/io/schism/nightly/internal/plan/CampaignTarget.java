@@ -240,7 +240,7 @@ public record CampaignTarget(
     private String describeComparison() {
         if (!builds.hasReference() && versionOfKnownBugs().isPresent()) {
             return name
-                    + ": every failure that is not in the baseline counts; in the official image of "
+                    + ": every failure that is not in the baseline counts; if the image runs the release of "
                     + builds.tested().description()
                     + ", only harm that no known bug explains, and what your settings cause";
         }

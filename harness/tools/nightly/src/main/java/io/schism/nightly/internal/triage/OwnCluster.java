@@ -82,7 +82,7 @@ final class OwnCluster {
         return isUnchanged(run) ? Diagnoses.of(run, failure).needs().settings() : Map.of();
     }
 
-    /** Without a reference, only an official image is unchanged. Every failure of any other build counts. */
+    /** Without a reference, only an image of a release is unchanged. Every failure of any other build counts. */
     private boolean isUnchanged(CampaignRun run) {
         return target.unchanged()
                 || (target.versionOfKnownBugs().isPresent()
