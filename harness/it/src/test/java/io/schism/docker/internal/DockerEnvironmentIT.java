@@ -143,6 +143,22 @@ class DockerEnvironmentIT {
     }
 
     @Test
+    void keepsTheLogOfAnExitThatOnlyTheRestartNotices() {
+        Node node = nodes.get(1);
+        cluster.processes().takeExits();
+        client().killContainerCmd("schism-" + RUN + "-" + node).exec();
+        Await.until("the exit of " + node, () -> cluster.processes().state(node) == State.DEAD);
+
+        cluster.processes().start(node);
+        CLUSTER.awaitReady();
+
+        assertThat(cluster.processes().takeExits())
+                .filteredOn(exit -> exit.node().equals(node))
+                .singleElement()
+                .satisfies(exit -> assertThat(exit.log()).isNotEmpty());
+    }
+
+    @Test
     void skewsOnlyTargetClockAndKeepsSkewAcrossRestart() throws Exception {
         ClockControl clocks = cluster.clocks().orElseThrow();
         Node node = nodes.get(2);

@@ -221,8 +221,9 @@ final class ContainerProcesses implements ProcessControl {
         if (Boolean.TRUE.equals(state.getRunning())) {
             return;
         }
-        Optional.ofNullable(state.getFinishedAt()).ifPresent(time -> previousExits.put(node, Instant.parse(time)));
+        // First, because an exit that is noticed only now takes its log from the previous one on.
         exits.release(node);
+        Optional.ofNullable(state.getFinishedAt()).ifPresent(time -> previousExits.put(node, Instant.parse(time)));
         pausedPids.remove(node);
         try {
             owner.restart(node);
