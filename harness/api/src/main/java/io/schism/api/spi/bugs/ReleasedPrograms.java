@@ -15,8 +15,9 @@ public interface ReleasedPrograms {
      * @param name the software and its version
      * @param programs this machine's copies of its server; empty if it has none
      * @param fetchCommand the command that installs one
+     * @param official whether the image is the vendor's own, and so needs no comparison
      */
-    record Claimed(String name, List<Path> programs, String fetchCommand) {
+    record Claimed(String name, List<Path> programs, String fetchCommand, boolean official) {
         public Claimed {
             programs = List.copyOf(programs);
         }

@@ -14,6 +14,9 @@ public final class BuildByContent {
 
     /** Returns what the started nodes add to the system's description, or change in it. */
     public static Map<String, String> of(ReleasedPrograms.Claimed release, ServerDigests nodes) {
+        if (release.official()) {
+            return nodes.runsForeignServer() ? custom("a node runs a server that is not from its image") : Map.of();
+        }
         Set<String> released = release.programs().stream()
                 .flatMap(program -> KnownDigests.ofProgram(program.toString()).stream())
                 .collect(Collectors.toSet());

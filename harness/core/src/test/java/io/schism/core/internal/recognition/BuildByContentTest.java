@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.bugs.ReleasedPrograms;
+import io.schism.api.spi.environment.ServerDigests;
 import io.schism.base.spi.file.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,9 +34,20 @@ class BuildByContentTest {
         assertCustom(build(List.of(), Set.of("0")), "run ./schism fetch etcd 3.6.18");
     }
 
+    @Test
+    void anOfficialImageNeedsNoComparisonButMustRunItsOwnServer() {
+        var official = new ReleasedPrograms.Claimed("etcd 3.6.18", List.of(), "", true);
+
+        assertThat(BuildByContent.of(official, new Nodes(Set.of(), false))).isEmpty();
+        assertCustom(BuildByContent.of(official, new Nodes(Set.of(), true)), "not from its image");
+    }
+
+    private record Nodes(Set<String> serverDigests, boolean runsForeignServer) implements ServerDigests {}
+
     private static Map<String, String> build(List<Path> released, Set<String> running) {
         return BuildByContent.of(
-                new ReleasedPrograms.Claimed("etcd 3.6.18", released, "./schism fetch etcd 3.6.18"), () -> running);
+                new ReleasedPrograms.Claimed("etcd 3.6.18", released, "./schism fetch etcd 3.6.18", false),
+                new Nodes(running, false));
     }
 
     private static void assertCustom(Map<String, String> build, String reason) {

@@ -378,10 +378,18 @@ abstract class ContainerEnvironment
     }
 
     @Override
+    public boolean runsForeignServer() {
+        ServerPrograms programs = new ServerPrograms(client, helpers);
+        Map<Node, Boolean> foreign = new ConcurrentHashMap<>();
+        await(inParallel(nodes, node -> foreign.put(node, programs.hasForeign(sidecar(node)))));
+        return foreign.containsValue(true);
+    }
+
+    @Override
     public Set<String> serverDigests() {
         ServerPrograms programs = new ServerPrograms(client, helpers);
         Map<Node, Set<String>> found = new ConcurrentHashMap<>();
-        await(inParallel(nodes, node -> found.put(node, programs.digests(sidecar(node), processes.imageId(node)))));
+        await(inParallel(nodes, node -> found.put(node, programs.digests(sidecar(node)))));
         return found.containsValue(Set.of())
                 ? Set.of()
                 : Set.copyOf(found.values().stream().flatMap(Set::stream).toList());

@@ -23,18 +23,27 @@ import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputSt
 /** Identifies the programs that accept connections in a running container. Needs no tool in its image. Thread-safe. */
 record ServerPrograms(DockerClient client, Helpers helpers) {
     /** Returns their SHA-256 digests; empty unless all are known. */
-    Set<String> digests(Sidecar node, String imageId) {
+    Set<String> digests(Sidecar node) {
         try {
             Set<String> digests = new HashSet<>();
             for (String path : paths(node)) {
                 if (!path.startsWith("/")) {
                     return Set.of();
                 }
-                digests.add(digest(node.container(), imageId, path));
+                digests.add(digest(node.container(), path));
             }
             return digests;
         } catch (IOException | UncheckedIOException | FaultException | DockerException unknown) {
             return Set.of();
+        }
+    }
+
+    /** Returns whether one of them is known to be no file of the container's own. */
+    boolean hasForeign(Sidecar node) {
+        try {
+            return paths(node).stream().anyMatch(path -> !path.startsWith("/"));
+        } catch (UncheckedIOException | FaultException | DockerException unknown) {
+            return false;
         }
     }
 
@@ -48,22 +57,14 @@ record ServerPrograms(DockerClient client, Helpers helpers) {
         }
     }
 
-    /** The key includes the file's size and time, because a start script may have replaced it. */
-    private String digest(String container, String imageId, String path) throws IOException {
+    private String digest(String container, String path) throws IOException {
         try (TarArchiveInputStream archive = new TarArchiveInputStream(
                 client.copyArchiveFromContainerCmd(container, path).exec())) {
             TarArchiveEntry file = archive.getNextEntry();
             if (file == null || !file.isFile()) {
                 throw new IOException(path + " is not a file");
             }
-            List<?> facts = List.of(
-                    "sha256",
-                    imageId,
-                    path,
-                    file.getSize(),
-                    file.getLastModifiedTime().toMillis());
-            return AnswerCache.ofUser()
-                    .reuseOr(AnswerCache.Key.of(facts), () -> new AnswerCache.Answer(sha256(archive), true));
+            return sha256(archive);
         }
     }
 

@@ -124,13 +124,13 @@ public record EtcdRelease(
         return image.isPresent() ? official : EtcdReleases.ofThisMachine().isRelease(program);
     }
 
-    /** Returns the release of the version that an image reports; empty for the official image and a local binary. */
+    /** Returns the release of the version that an image reports; empty for a local binary. */
     public Optional<ReleasedPrograms.Claimed> claimed() {
-        return image.filter(any -> !official)
-                .map(any -> new ReleasedPrograms.Claimed(
-                        "etcd " + version.text(),
-                        EtcdReleases.ofThisMachine().programsOf(version),
-                        EtcdReleases.fetchCommand(version.text())));
+        return image.map(any -> new ReleasedPrograms.Claimed(
+                "etcd " + version.text(),
+                EtcdReleases.ofThisMachine().programsOf(version),
+                EtcdReleases.fetchCommand(version.text()),
+                official));
     }
 
     /** Returns the official image of this release, or empty if the binary may be patched. */

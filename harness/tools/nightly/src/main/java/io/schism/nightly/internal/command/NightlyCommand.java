@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
         name = "nightly",
         subcommands = {NightlyAcceptCommand.class, NightlyMergeCommand.class, NightlyPodCommand.class},
         description = {
-            "Run a test campaign on your build, or on all installed systems, with all workloads and faults.",
+            "Run a test campaign on your cluster or your build, or else on etcd and Ratis.",
             "The report lists failures, commands to reproduce them, and coverage. Run the same command "
                     + "again to resume an interrupted campaign."
         },
