@@ -42,6 +42,10 @@ public final class EtcdCertificates {
 
     private final Identity client;
     private final SslContext clientContext;
+
+    /** Every session asks for it, and making one derives a key, which is slow by design. */
+    private final SSLSocketFactory socketFactory;
+
     private final Map<Node, List<Path>> files = new ConcurrentHashMap<>();
     private volatile @Nullable Path tlsDirectory;
 
@@ -55,6 +59,7 @@ public final class EtcdCertificates {
                 Optional.ofNullable(settings.all().get("etcd.client-cert-allowed-hostname")).stream()
                         .toList());
         clientContext = context(authority.certificate(), client);
+        socketFactory = authority.context(Optional.of(client)).getSocketFactory();
     }
 
     /** Returns the certificates that the settings call for; empty if neither clients nor peers use TLS. */
@@ -81,7 +86,7 @@ public final class EtcdCertificates {
 
     /** Returns the socket factory for the harness's HTTPS requests. */
     public SSLSocketFactory socketFactory() {
-        return authority.context(Optional.of(client)).getSocketFactory();
+        return socketFactory;
     }
 
     /** Writes the CA and client files. They also let the user inspect the cluster with {@code etcdctl}. */
