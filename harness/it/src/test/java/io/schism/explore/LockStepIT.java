@@ -202,6 +202,41 @@ class LockStepIT {
                 .contains("applied incoming Raft snapshot");
     }
 
+    @Test
+    void owesNoMembershipChangeWhileTheLeaderHandsOver() throws IOException {
+        NeedsEtcd.version("3.7");
+        Path schedule = schedule("voters=3", """
+                transfer n1 n2
+                administer add-voter
+                """);
+
+        assertThat(run(0, "replay " + schedule + " --binary 3.7").get("verdict").asString(""))
+                .isEqualTo("valid");
+    }
+
+    @Test
+    void restartsAMemberWhoseJoinWasInterruptedBeforeAnotherOne() throws IOException {
+        NeedsEtcd.version("3.7");
+        Path schedule = schedule("voters=3 disks=on", """
+                add-learner n1 n4
+                deliver append n1>n2
+                deliver append-response n2>n1
+                crash-at n4 mkdir file=member
+                join n4
+                deliver append n1>n2
+                deliver append-response n2>n1
+                add-voter n1 n5
+                deliver append n1>n2
+                deliver append-response n2>n1
+                join n5
+                start n4
+                heal
+                """);
+
+        assertThat(run(0, "replay " + schedule + " --binary 3.7").get("verdict").asString(""))
+                .isEqualTo("valid");
+    }
+
     /**
      * Only n1 can win, and needs the vote of n2. The removed n3 would take that vote in every term of a strict
      * rotation.

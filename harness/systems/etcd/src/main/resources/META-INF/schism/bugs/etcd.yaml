@@ -316,6 +316,15 @@
   max-violations: 10
   workaround: give each member a supervisor that restarts it
 
+- id: etcd-log-panic
+  reason: A member panics as it writes its log
+  versions: [3.5, 3.6, 3.7.5]
+  match:
+    - anomaly: [crash*, failed-restart*]
+      matcher: withheld-log-crash
+  max-violations: 10
+  workaround: give each member a supervisor that restarts it
+
 - id: etcd-missing-local-member
   reason: A member panics because it cannot find its own ID
   leads-to: crash

@@ -60,7 +60,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
     private final UnixSockets sockets = new UnixSockets();
     private final Set<Node> advertised = new HashSet<>();
 
-    /** The {@code --initial-cluster} of each later member: the members that it found when it joined. */
+    /** The member list that each later member found when it joined. It asks again if it restarts without a log. */
     private final Map<Node, String> joined = new HashMap<>();
 
     private final PeerTransport transport = new PeerTransport();
@@ -72,7 +72,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
 
     private String clusterId = "";
 
-    /** The response for a member that is joining. */
+    /** The member list of the latest join. */
     private Optional<String> memberList = Optional.empty();
 
     /**
@@ -166,7 +166,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
                 "--initial-advertise-peer-urls=" + peerUrl(node),
                 "--listen-client-urls=unix://" + socketName("client", node),
                 "--advertise-client-urls=unix://" + socketName("client", node),
-                "--initial-cluster=" + joined.getOrDefault(node, founders),
+                "--initial-cluster=" + (initial ? founders : MemberLists.initialCluster(joined.getOrDefault(node, ""))),
                 "--initial-cluster-state=" + (initial ? "new" : "existing"),
                 "--initial-election-tick-advance=false"));
         host.launch(node, new LaunchSpec(arguments, program.launch().environment()), program.variables());
@@ -178,7 +178,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
             String list = memberList(member);
             if (MemberLists.membersIn(list).contains(node)) {
                 memberList = Optional.of(list);
-                joined.put(node, MemberLists.initialCluster(list));
+                joined.put(node, list);
                 return true;
             }
         }
@@ -251,7 +251,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
         } else if (path.equals("/raft/probing")) {
             body = "{\"OK\":true}";
         } else if (path.equals("/members") && memberList.isPresent()) {
-            body = memberList.get();
+            body = joined.getOrDefault(host.reacting(), memberList.get());
         } else {
             status = HttpResponseStatus.NOT_FOUND;
         }

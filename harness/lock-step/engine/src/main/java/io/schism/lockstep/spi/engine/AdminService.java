@@ -1,5 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
@@ -42,7 +43,7 @@ final class AdminService implements OwedRequests {
                 .map(SteppedNode::name)
                 .toList();
         Node at = leader.name();
-        if (voters.isEmpty() || cluster.membership.mayHavePriorities()) {
+        if (voters.isEmpty() || cluster.membership.mayHavePriorities() || isHandingOver()) {
             return List.of();
         }
         for (StepKind needsFollower : List.of(StepKind.TRANSFER, StepKind.REMOVE)) {
@@ -56,6 +57,14 @@ final class AdminService implements OwedRequests {
                 .limit(1)
                 .flatMap(newcomer -> changesOf(operation).stream().map(kind -> ScheduleStep.of(kind, at, newcomer)))
                 .toList();
+    }
+
+    /** A leader takes no proposals until its transfer ends, and may drop them without a response. */
+    private boolean isHandingOver() {
+        return cluster.invocations.stream()
+                .anyMatch(call -> call.request instanceof Request.Transfer
+                        && call.node.equals(leader.name())
+                        && call.response.isEmpty());
     }
 
     private static List<StepKind> changesOf(String operation) {

@@ -22,7 +22,9 @@ public final class EtcdMatchers {
             "same-voters",
             EtcdMatchers::sameVoters,
             "withheld-crash",
-            crash(0x3b9434e, Set.of(0x79594a0f, 0x2b523f6d)));
+            crash(0x3b9434e, Set.of(0x79594a0f, 0x2b523f6d)),
+            "withheld-log-crash",
+            crash(0x39d2f1d1, Set.of(0x80f87922, 0x7d51f58e)));
 
     public static final Map<String, Predicate<Violation>> OF_KINE = Map.of(
             "racing-put",
