@@ -103,8 +103,8 @@ public final class TargetResolver {
             Entry entry = matrix.targets().get(i);
 
             boolean probe = trusted || !(entry.mayNameExecutables() || buildsImages(entry.environment()));
-            check(matrix.plugins().system(entry.system()), entry, i, matrix.file(), probe);
             TargetFiles.require(matrix, i);
+            check(matrix.plugins().system(entry.system()), entry, i, matrix.file(), probe);
             CampaignTarget target;
             try {
                 target = probe
