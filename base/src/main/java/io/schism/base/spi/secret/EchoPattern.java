@@ -41,6 +41,11 @@ final class EchoPattern {
 
     private static final int MIN_EXCERPT = 3;
 
+    /** Generous bounds for an announcement, and for one character that is escaped several times over. */
+    private static final int MAX_ANNOUNCEMENT_LENGTH = 256;
+
+    private static final int MAX_SPELLING_LENGTH = 64;
+
     /** A longer pattern could overflow the stack, as that of a private key would. */
     private static final int PIECE_LENGTH = 64;
 
@@ -131,20 +136,38 @@ final class EchoPattern {
     }
 
     private String replace(Pattern first, String text, UnaryOperator<String> replacement) {
-        if (!text.contains(literal) && !text.contains(CUT)) {
-            return text;
-        }
         StringBuilder result = new StringBuilder();
         int copied = 0;
-        for (Matcher match = first.matcher(text); match.find(); ) {
-            int start = match.start(1);
-            int end = start < copied ? -1 : endOfFurtherPieces(text, match.end(1));
-            if (end >= 0 && !isInPath(text, start, end) && !Secrets.isInReference(text, start)) {
-                result.append(text, copied, start).append(replacement.apply(text.substring(start, end)));
-                copied = end;
+        for (Region region : regionsToSearch(text)) {
+            Matcher match =
+                    first.matcher(text).region(region.start(), region.end()).useTransparentBounds(true);
+            while (match.find()) {
+                int start = match.start(1);
+                int end = start < copied ? -1 : endOfFurtherPieces(text, match.end(1));
+                if (end >= 0 && !isInPath(text, start, end) && !Secrets.isInReference(text, start)) {
+                    result.append(text, copied, start).append(replacement.apply(text.substring(start, end)));
+                    copied = end;
+                }
             }
         }
         return copied == 0 ? text : result.append(text, copied, text.length()).toString();
+    }
+
+    private record Region(int start, int end) {}
+
+    /** Without the {@link #literal}, a text can hold only an excerpt, which ends at a {@link #CUT}. */
+    private List<Region> regionsToSearch(String text) {
+        if (text.contains(literal)) {
+            return List.of(new Region(0, text.length()));
+        }
+        int reach = MAX_ANNOUNCEMENT_LENGTH + MAX_SPELLING_LENGTH * value.length();
+        List<Region> regions = new ArrayList<>();
+        for (int cut = text.indexOf(CUT); cut >= 0; cut = text.indexOf(CUT, cut + 1)) {
+            int start = Math.max(0, cut - reach);
+            boolean overlaps = !regions.isEmpty() && start <= regions.getLast().end();
+            regions.add(new Region(overlaps ? regions.removeLast().start() : start, cut));
+        }
+        return regions;
     }
 
     /** Returns where the secret ends, or -1 if its further pieces do not follow. */

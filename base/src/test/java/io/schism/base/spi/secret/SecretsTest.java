@@ -212,6 +212,9 @@ class SecretsTest {
         Secrets.watch(Map.of("CUT_PASSWORD", "Wv8-long-enough"));
 
         assertThat(Secrets.blank("returned Wv8-lo…")).isEqualTo("returned ******…");
+        String far = " ".repeat(50_000);
+        assertThat(Secrets.blank(far + "Wv8-lo…" + far + "a… Wv8%2Dl… Wv8…" + far))
+                .isEqualTo(far + "******…" + far + "a… *******… ***…" + far);
     }
 
     @Test

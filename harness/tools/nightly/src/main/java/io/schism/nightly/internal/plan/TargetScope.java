@@ -92,11 +92,16 @@ final class TargetScope {
                                 .withSettings(target.options().get(TestKey.SET))
                                 .nightlyWorkloads()
                                 .stream()
-                                .filter(workload -> !(system instanceof Documented documented)
-                                        || documented
-                                                .defaultCapabilities()
-                                                .containsAll(workload.requiredCapabilities())))
+                                .filter(isSupportedBy(system)))
                 .toList();
+    }
+
+    private static Predicate<SessionWorkload> isSupportedBy(DatabaseProvider system) {
+        if (!(system instanceof Documented documented)) {
+            return _ -> true;
+        }
+        var capabilities = documented.defaultCapabilities();
+        return workload -> capabilities.containsAll(workload.requiredCapabilities());
     }
 
     static Optional<DatabaseProvider> systemOf(Plugins plugins, CampaignTarget target) {
