@@ -6,6 +6,8 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.Effect;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.UserSettings;
@@ -119,13 +121,21 @@ final class RunDiagnoses {
         // The entry of a known bug names the settings that matter.
         bug.ifPresent(known -> settings.keySet().retainAll(known.settingNames()));
         Needs needs = ofSchedule.orElseGet(() -> user.needs(
-                faultsBefore(time, bug).stream()
+                Stream.concat(faultsBefore(time, bug).stream(), lossesBefore(anomaly, time))
                         .map(fault -> Need.of(fault.effects()))
                         .toList(),
                 settings,
                 info.nodes().size(),
                 false));
         return Diagnosis.of(anomaly, bug, info.softwareVersion(), needs);
+    }
+
+    /** A write that a power failure has lost may be missed only by a read after many other faults. */
+    private Stream<FaultPeriod> lossesBefore(Anomaly anomaly, OptionalLong time) {
+        return faults.stream()
+                .filter(fault -> Harm.of(anomaly) == Harm.DATA_LOSS
+                        && fault.effects().contains(Effect.LOSES_UNSYNCED)
+                        && fault.from() <= time.orElse(Long.MAX_VALUE));
     }
 
     /**

@@ -30,12 +30,20 @@ class RunDiagnosesTest {
     @Test
     void namesTheVerifiedFaultAtTheViolationOrElseTheLastBeforeIt() {
         assertThat(List.of(5L, 15L, 38L, 50L))
-                .map(time -> diagnose("", time, Map.of()).needs().summarize())
+                .map(time ->
+                        diagnose(Anomaly.STALE_READ, "", time, Map.of()).needs().summarize())
                 .containsExactly(
                         "with no fault",
                         "with a power failure",
                         "with lost or delayed messages",
                         "with lost or delayed messages");
+    }
+
+    @Test
+    void namesAnEarlierPowerFailureForALostWrite() {
+        assertThat(diagnose("", 5, Map.of()).needs().summarize()).isEqualTo("with no fault");
+        assertThat(diagnose("", 50, Map.of()).needs().summarize())
+                .contains("a power failure", "lost or delayed messages");
     }
 
     @Test
@@ -88,18 +96,12 @@ class RunDiagnosesTest {
     }
 
     private static Diagnosis diagnose(String bug, long time, Map<String, String> settings) {
+        return diagnose(Anomaly.LOST_WRITE, bug, time, settings);
+    }
+
+    private static Diagnosis diagnose(Anomaly anomaly, String bug, long time, Map<String, String> settings) {
         Failure failure = new Failure(
-                "store",
-                Anomaly.LOST_WRITE,
-                null,
-                bug,
-                1,
-                "",
-                List.of(),
-                time,
-                false,
-                new ReferenceEvidence.SameBuild(),
-                null);
+                "store", anomaly, null, bug, 1, "", List.of(), time, false, new ReferenceEvidence.SameBuild(), null);
         return diagnoses(settings).of(List.of(failure), Optional.empty()).get(Diagnoses.keyOf(failure));
     }
 
