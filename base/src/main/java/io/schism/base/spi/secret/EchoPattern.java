@@ -155,7 +155,7 @@ final class EchoPattern {
 
     private record Region(int start, int end) {}
 
-    /** Without the {@link #literal}, a text can hold only an excerpt, which ends at a {@link #CUT}. */
+    /** Returns where to search. A text without the {@link #literal} can hold the secret only cut off by an ellipsis. */
     private List<Region> regionsToSearch(String text) {
         if (text.contains(literal)) {
             return List.of(new Region(0, text.length()));

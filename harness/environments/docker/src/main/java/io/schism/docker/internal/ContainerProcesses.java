@@ -221,7 +221,7 @@ final class ContainerProcesses implements ProcessControl {
         if (Boolean.TRUE.equals(state.getRunning())) {
             return;
         }
-        // First, because an exit that is noticed only now takes its log from the previous one on.
+        // Record an unnoticed exit first, because its log is read from the time of the previous exit.
         exits.release(node);
         Optional.ofNullable(state.getFinishedAt()).ifPresent(time -> previousExits.put(node, Instant.parse(time)));
         pausedPids.remove(node);

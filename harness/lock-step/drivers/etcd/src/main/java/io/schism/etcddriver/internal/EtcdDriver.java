@@ -60,7 +60,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
     private final UnixSockets sockets = new UnixSockets();
     private final Set<Node> advertised = new HashSet<>();
 
-    /** The member list that each later member found when it joined. It asks again if it restarts without a log. */
+    /** The member list at each member's join, which it fetches again if it restarts without a WAL. */
     private final Map<Node, String> joined = new HashMap<>();
 
     private final PeerTransport transport = new PeerTransport();

@@ -43,7 +43,7 @@ public final class EtcdCertificates {
     private final Identity client;
     private final SslContext clientContext;
 
-    /** Every session asks for it, and making one derives a key, which is slow by design. */
+    /** Shared by all sessions, because building its key store runs PBKDF2, which is slow by design. */
     private final SSLSocketFactory socketFactory;
 
     private final Map<Node, List<Path>> files = new ConcurrentHashMap<>();

@@ -130,7 +130,7 @@ final class RunDiagnoses {
         return Diagnosis.of(anomaly, bug, info.softwareVersion(), needs);
     }
 
-    /** A write that a power failure has lost may be missed only by a read after many other faults. */
+    /** Returns the power failures before a data loss, which a read may reveal only after later faults. */
     private Stream<FaultPeriod> lossesBefore(Anomaly anomaly, OptionalLong time) {
         return faults.stream()
                 .filter(fault -> Harm.of(anomaly) == Harm.DATA_LOSS
