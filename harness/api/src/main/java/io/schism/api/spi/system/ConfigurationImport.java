@@ -52,17 +52,9 @@ public interface ConfigurationImport {
      * What became of a configuration.
      *
      * @param settings the settings that replace or add to the user's; they hold no secret, file or host of the server
-     * @param taken the keys that apply as written, each with its value
-     * @param sources the settings that those keys have become
-     * @param replaced the names of the keys for which Schism has an equivalent, by that equivalent
-     * @param dropped the names of the other keys, by the reason
+     * @param account the fates of its keys; the core lists those without one as dropped
      */
-    record Imported(
-            Map<String, String> settings,
-            List<String> taken,
-            List<Source> sources,
-            Map<String, List<String>> replaced,
-            Map<String, List<String>> dropped) {}
+    record Imported(Map<String, String> settings, KeyAccount account) {}
 
     /**
      * Imports a configuration. It may run the server's program to ask which keys that knows.

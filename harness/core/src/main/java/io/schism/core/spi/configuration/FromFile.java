@@ -6,10 +6,10 @@ import io.schism.api.spi.storage.Medium;
 import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.storage.Storage;
 import io.schism.api.spi.system.ConfigurationImport;
-import io.schism.api.spi.system.ConfigurationImport.Assignment;
 import io.schism.api.spi.system.ConfigurationImport.Imported;
-import io.schism.api.spi.system.ConfigurationImport.Source;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.api.spi.system.KeyAccount;
+import io.schism.api.spi.system.KeyAccount.Fate;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.timeouts.TimeoutModel;
@@ -139,7 +139,7 @@ public final class FromFile {
 
     private List<String> settingsAsWritten(Found found) {
         if (!(found.model instanceof ConfigurationImport importer)) {
-            return importTimeouts(found.model).taken();
+            return importTimeouts(found).account().subjects(Fate.TAKEN);
         }
         return found.deployed.servers().stream()
                 .limit(1)
@@ -264,24 +264,27 @@ public final class FromFile {
                 }
             }
         } else {
-            imported = importTimeouts(found.model);
+            imported = importTimeouts(found);
         }
-        taken.addAll(imported.taken());
-        dropped.putAll(imported.dropped());
-        if (!found.deployed.unread().isEmpty()) {
-            dropped.put("not in the file or beside it", found.deployed.unread());
-        }
-        report("took", Map.of("", taken));
-        report("replaced", imported.replaced());
-        report("dropped", dropped);
-        List<ScopeItem> gaps = dropped.values().stream()
-                .flatMap(List::stream)
-                .distinct()
+        KeyAccount account = new KeyAccount();
+        taken.forEach(subject -> account.note(Fate.TAKEN, subject, ""));
+        dropped.forEach((reason, subjects) -> subjects.forEach(subject -> account.note(Fate.DROPPED, subject, reason)));
+        account.addAll(imported.account());
+        found.deployed.unread().forEach(name -> account.note(Fate.DROPPED, name, "not in the file or beside it"));
+        found.deployed.servers().stream()
+                .flatMap(server -> account.unsettled(server.keys()).stream())
+                .toList()
+                .forEach(key -> account.drop(key, "the run has no counterpart"));
+        report("took", account.byReason(Fate.TAKEN));
+        report("replaced", account.byReason(Fate.REPLACED));
+        report("dropped", account.byReason(Fate.DROPPED));
+        report("ignored", account.byReason(Fate.IGNORED));
+        List<ScopeItem> gaps = account.subjects(Fate.DROPPED).stream()
                 .map(name -> ScopeItem.leftOut(
                         ScopeItem.Kind.DATA, name, Omission.Cause.TARGET, "dropped from " + file.getFileName()))
                 .toList();
         SettingFiles files = new SettingFiles(found.deployed.files());
-        List<SettingOrigin> origins = imported.sources().stream()
+        List<SettingOrigin> origins = account.sources().stream()
                 .map(it -> files.origin(it.key(), TestSpec.SETTING + it.setting(), it.part(), it.otherwise()))
                 .toList();
         if (resolved.has(TestKey.AGAINST) && lockStep) {
@@ -319,17 +322,13 @@ public final class FromFile {
                 progress);
         Imported first =
                 aboutFile(() -> importer.importConfiguration(deployed.servers().get(0), options, lockStep));
-        List<String> differing = deployed.servers().stream()
+        deployed.servers().stream()
                 .skip(1)
                 .flatMap(server -> server.keys().stream())
                 .filter(key -> !deployed.servers().get(0).keys().contains(key))
                 .filter(importer::isSetting)
-                .map(Assignment::name)
-                .distinct()
-                .toList();
-        Map<String, List<String>> dropped = new LinkedHashMap<>(first.dropped());
-        dropped.put("other members' values; all get the first's", differing);
-        return new Imported(first.settings(), first.taken(), first.sources(), first.replaced(), dropped);
+                .forEach(key -> first.account().drop(key, "other members' values; all get the first's"));
+        return first;
     }
 
     /**
@@ -377,37 +376,9 @@ public final class FromFile {
                 && !storage.medium().isLostAt(Medium.Event.POWER_LOST);
     }
 
-    /** Takes what {@code tune} would, for a system that imports no more than that. */
-    private Imported importTimeouts(TimeoutModel model) {
-        Configuration read = aboutFile(() -> Configuration.read(file.toString(), text, model, Optional.empty()));
-        Map<String, String> settings = new LinkedHashMap<>();
-        List<String> others = new ArrayList<>();
-        read.otherKeys()
-                .forEach((key, value) -> model.settingFor(key)
-                        .filter(name -> Secrets.seal(key, value).equals(value) && !value.matches(".*[/:$].*"))
-                        .ifPresentOrElse(name -> settings.put(name, value), () -> others.add(key)));
-        Map<String, String> implied = new LinkedHashMap<>(model.settings(read.timeouts()));
-        implied.keySet().removeAll(settings.keySet());
-        implied.keySet().removeAll(test.get(TestKey.SET).keySet());
-        settings.keySet().removeAll(test.get(TestKey.SET).keySet());
-        List<String> taken = settings.entrySet().stream().map(Object::toString).toList();
-        List<Source> sources = read.otherKeys().entrySet().stream()
-                .map(key -> new Assignment(key.getKey(), key.getValue(), Syntax.KEY, true))
-                .flatMap(key -> model
-                        .settingFor(key.name())
-                        .filter(settings::containsKey)
-                        .map(name -> new Source(key, name, "", ""))
-                        .stream())
-                .toList();
-        settings.putAll(implied);
-        return new Imported(
-                settings,
-                taken,
-                sources,
-                implied.isEmpty()
-                        ? Map.of()
-                        : Map.of("as tune --check tests them: " + implied, List.of("the timeouts")),
-                Map.of("no setting of the test's servers", others));
+    private Imported importTimeouts(Found found) {
+        Configuration read = aboutFile(() -> Configuration.read(file.toString(), text, found.model, Optional.empty()));
+        return TimeoutImport.of(read, found.deployed.servers().getFirst().keys(), found.model, test.get(TestKey.SET));
     }
 
     private void report(String verb, Map<String, List<String>> groups) {

@@ -6,6 +6,8 @@ import io.schism.api.spi.system.ConfigurationImport.Reader;
 import io.schism.api.spi.system.ConfigurationImport.Server;
 import io.schism.api.spi.system.ConfigurationImport.Source;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.api.spi.system.KeyAccount;
+import io.schism.api.spi.system.KeyAccount.Fate;
 import io.schism.api.spi.system.StructuralSettings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.timeouts.Timeouts;
@@ -66,10 +68,7 @@ public final class EtcdImport {
     private final boolean lockStep;
 
     private final Map<String, String> settings = new LinkedHashMap<>();
-    private final List<String> taken = new ArrayList<>();
-    private final List<Source> sources = new ArrayList<>();
-    private final Map<String, List<String>> replaced = new LinkedHashMap<>();
-    private final Map<String, List<String>> dropped = new LinkedHashMap<>();
+    private final KeyAccount account = new KeyAccount();
 
     /** The flags that are passed on, as the user has spelled them. */
     private final List<String> passed = new ArrayList<>();
@@ -119,10 +118,10 @@ public final class EtcdImport {
         flags.values().forEach(this::classify);
         server.keys().stream()
                 .filter(key -> key.name().matches("GO(MAXPROCS|GC|MEMLIMIT|DEBUG)"))
-                .forEach(key -> note(dropped, "only etcd's own variables are passed on", key.name()));
+                .forEach(key -> account.drop(key, "only etcd's own variables are passed on"));
         server.keys().stream()
                 .filter(key -> LIMITS.matcher(key.name()).matches())
-                .forEach(key -> note(dropped, "the run limits no resources", key.name()));
+                .forEach(key -> account.drop(key, "the run limits no resources"));
         if (!lockStep) {
             secureConnections();
         }
@@ -130,7 +129,7 @@ public final class EtcdImport {
         settings.keySet().removeIf(name -> given.containsKey(name) && !name.equals(EtcdSettings.FLAG.name()));
         // A later flag wins.
         Optional.ofNullable(given.get(EtcdSettings.FLAG.name())).ifPresent(this::appendFlags);
-        return new Imported(settings, taken, sources, replaced, dropped);
+        return new Imported(settings, account);
     }
 
     /** Undoes the defaults of Schism that are not those of the deployment. */
@@ -147,34 +146,34 @@ public final class EtcdImport {
 
     private void classify(Flag flag) {
         String name = flag.name().replaceFirst("^experimental-", "");
-        String written = flag.source().name();
+        Assignment written = flag.source();
         boolean secret = !Secrets.seal(name, flag.value()).equals(flag.value());
         if (enablesUsers(flag)) {
             replaceCredential(flag);
         } else if (!isKnown(flag) && (flag.source().syntax() != Syntax.FLAG || server.reader() == Reader.PRODUCT)) {
             if (flag.isMeantForEtcd()) {
-                note(dropped, "no setting of etcd " + version.text(), written);
+                account.ignore(written, "no setting of etcd " + version.text());
             }
         } else if (IDENTITY.matcher(name).matches()) {
             if (flag.isMeantForEtcd()) {
-                note(replaced, "the run's own names, addresses and directories", written);
+                account.replace(written, "the run's own names, addresses and directories");
             }
         } else if (CERTIFICATES.matcher(name).matches() || name.matches(".*-allowed-(cn|hostname)")) {
             replaceCredential(flag);
         } else if (LOGGING.matcher(name).matches()) {
-            note(replaced, "a log in the run directory", written);
+            account.replace(written, "a log in the run directory");
         } else if (name.equals("force-new-cluster")) {
             if (flag.isOn()) {
-                note(dropped, "the cluster is new", written);
+                account.drop(written, "the cluster is new");
             }
         } else if (EtcdSettings.leadsOutside(name)
                 || StructuralSettings.namesPlace(flag.value())
                 || name.matches("host-whitelist|cors")) {
-            note(dropped, "your own hosts and files", written);
+            account.drop(written, "your own hosts and files");
         } else if (secret) {
-            note(dropped, "a secret", written);
+            account.drop(written, "a secret");
         } else if (!flag.source().resolved()) {
-            note(dropped, "the file leaves the value to a variable; give it with --set", written);
+            account.drop(written, "the file leaves the value to a variable; give it with --set");
         } else {
             take(name, flag);
         }
@@ -202,14 +201,14 @@ public final class EtcdImport {
         String name = flag.name();
         String setting = enablesUsers(flag) ? EtcdSettings.AUTH.name() : EtcdSettings.TLS.name();
         if (lockStep || given.containsKey(setting)) {
-            note(dropped, lockStep ? PLAIN : OVERRIDDEN, flag.source().name());
+            account.drop(flag.source(), lockStep ? PLAIN : OVERRIDDEN);
             return;
         }
         if (name.endsWith("crl-file")) {
-            note(dropped, "the run revokes no certificate", flag.source().name());
+            account.drop(flag.source(), "the run revokes no certificate");
             return;
         }
-        note(replaced, EQUIVALENT, flag.source().name());
+        account.replace(flag.source(), EQUIVALENT);
         if (enablesUsers(flag)) {
             settings.put(setting, "on");
             if (name.equals("auth-token")) {
@@ -229,7 +228,7 @@ public final class EtcdImport {
                 default -> flag.value();
             };
             if (own.accepts(value)) {
-                set(own.name(), value, flag.name() + "=" + flag.value(), flag.source());
+                set(own.name(), value, flag.name(), flag.value(), flag.source());
                 return;
             }
         }
@@ -247,12 +246,12 @@ public final class EtcdImport {
             value = Stream.of(value.replace("_ECDHE_RSA_", "_ECDHE_ECDSA_").split("\\s*,\\s*", -1))
                     .distinct()
                     .collect(Collectors.joining(","));
-            note(replaced, "the same suites for the run's ECDSA keys", "RSA cipher suites");
+            account.note(Fate.REPLACED, "RSA cipher suites", "the same suites for the run's ECDSA keys");
         }
         if (value.matches("(?s).*\\s.*")) {
-            note(dropped, "the value has spaces", flag.source().name());
+            account.drop(flag.source(), "the value has spaces");
         } else if (given.containsKey(EtcdSettings.CORRUPT_CHECK.name()) && name.endsWith("-check-time")) {
-            note(dropped, OVERRIDDEN, flag.source().name());
+            account.drop(flag.source(), OVERRIDDEN);
         } else {
             pass(flag.name(), value, "--" + flag.name() + "=" + value, flag.source());
         }
@@ -260,25 +259,39 @@ public final class EtcdImport {
 
     /** Prefers a native setting, which a replay takes from the stored test without asking. */
     private void pass(String name, String value, String flag, Assignment source) {
-        if (!EtcdSettings.NATIVE.accepts(value)) {
+        // An omitted flag stays among the settings, since a campaign asks other versions about it.
+        boolean omitted = omitted().contains(name);
+        boolean plain = EtcdSettings.NATIVE.accepts(value);
+        if (omitted) {
+            account.drop(source, "--set omit-flags names it");
+        }
+        if (!plain) {
             appendFlags(flag);
-            taken.add(name + "=" + value);
-            sources.add(new Source(source, EtcdSettings.FLAG.name(), flag, ""));
-        } else if (!set("etcd." + name, value, name + "=" + value, source)) {
+            if (!omitted) {
+                account.take(new Source(source, EtcdSettings.FLAG.name(), flag, ""), name, value);
+            }
+        } else if (omitted) {
+            settings.put("etcd." + name, value);
+        } else if (!set("etcd." + name, value, name, value, source)) {
             return;
         }
-        passed.add(flag);
+        if (!omitted) {
+            passed.add(flag);
+        }
+    }
+
+    private List<String> omitted() {
+        return List.of(given.getOrDefault(EtcdSettings.OMIT_FLAGS.name(), "").split(",", -1));
     }
 
     /** Returns false if the user's own setting applies instead. */
-    private boolean set(String setting, String value, String description, Assignment source) {
+    private boolean set(String setting, String value, String name, String shown, Assignment source) {
         if (given.containsKey(setting)) {
-            note(dropped, OVERRIDDEN, description);
+            account.drop(source, OVERRIDDEN);
             return false;
         }
-        sources.add(new Source(source, setting, "", settings.getOrDefault(setting, "")));
+        account.take(new Source(source, setting, "", settings.getOrDefault(setting, "")), name, shown);
         settings.put(setting, value);
-        taken.add(description);
         return true;
     }
 
@@ -293,10 +306,8 @@ public final class EtcdImport {
         }
         boolean product = server.reader() == Reader.PRODUCT;
         if (product) {
-            note(
-                    replaced,
-                    EQUIVALENT,
-                    "the mutual TLS of " + server.deployment().id());
+            account.note(
+                    Fate.REPLACED, "the mutual TLS of " + server.deployment().id(), EQUIVALENT);
         }
         boolean clients = product || isEncrypted("listen-client-urls", "cert-file", "auto-tls");
         boolean peers = product || isEncrypted("listen-peer-urls", "peer-cert-file", "peer-auto-tls");
@@ -323,17 +334,7 @@ public final class EtcdImport {
 
     /** A flag that has only changed its spelling is translated, and one that {@code omit-flags} names is left out. */
     private void requireAccepted(UnaryOperator<List<String>> rejected) {
-        List<String> omitted =
-                List.of(given.getOrDefault(EtcdSettings.OMIT_FLAGS.name(), "").split(",", -1));
-        for (String name : omitted) {
-            // The setting stays, since a campaign asks other versions about it.
-            if (taken.removeIf(setting -> setting.startsWith(name + "="))) {
-                note(dropped, "--set omit-flags names it", name);
-            }
-        }
-        List<String> refused = rejected.apply(passed.stream()
-                .filter(flag -> !omitted.contains(flag.substring(2).split("=", 2)[0]))
-                .toList());
+        List<String> refused = rejected.apply(passed);
         Map<String, String> written = new LinkedHashMap<>();
         refused.forEach(flag -> written.put(EtcdFlags.translate(version, flag), flag));
         List<String> remaining = new ArrayList<>(written.keySet());
@@ -347,14 +348,10 @@ public final class EtcdImport {
                             + " rejects; correct the file, name the flags in --set omit-flags, or test another version with --binary or --image");
         }
         written.forEach((translated, flag) ->
-                note(replaced, "etcd " + version.text() + " rejects it, and needs " + translated, flag));
+                account.note(Fate.REPLACED, flag, "etcd " + version.text() + " rejects it, and needs " + translated));
     }
 
     private static String join(Collection<String> flags) {
         return String.join(" and ", flags);
-    }
-
-    private static void note(Map<String, List<String>> groups, String reason, String name) {
-        groups.computeIfAbsent(reason, any -> new ArrayList<>()).add(name);
     }
 }

@@ -8,6 +8,7 @@ import io.schism.api.spi.system.ConfigurationImport.Imported;
 import io.schism.api.spi.system.ConfigurationImport.Reader;
 import io.schism.api.spi.system.ConfigurationImport.Server;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.api.spi.system.KeyAccount.Fate;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdSettings;
@@ -77,8 +78,8 @@ class EtcdImportTest {
         Imported imported =
                 imported("resources.limits.memory=1Gi --enable-v2=true", Map.of("omit-flags", "enable-v2"), false);
 
-        assertThat(imported.taken()).isEmpty();
-        assertThat(imported.dropped().values())
+        assertThat(imported.account().subjects(Fate.TAKEN)).isEmpty();
+        assertThat(imported.account().byReason(Fate.DROPPED).values())
                 .containsExactlyInAnyOrder(List.of("resources.limits.memory"), List.of("enable-v2"));
     }
 
@@ -87,7 +88,7 @@ class EtcdImportTest {
         Imported imported = imported("--cert-file=/a --auth-token=jwt", Map.of(), true);
 
         assertThat(imported.settings()).doesNotContainKeys("tls", "peer-tls", "auth");
-        assertThat(imported.dropped())
+        assertThat(imported.account().byReason(Fate.DROPPED))
                 .containsEntry("lock-step runs without TLS and users", List.of("cert-file", "auth-token"));
     }
 
@@ -96,9 +97,10 @@ class EtcdImportTest {
         assertThatThrownBy(() -> imported("--enable-v2=true", Map.of(), false))
                 .hasMessageStartingWith("has --enable-v2=true, which etcd 3.7.4 rejects");
         assertThat(imported("--experimental-initial-corrupt-check=true", Map.of(), false)
-                        .replaced())
+                        .account()
+                        .byReason(Fate.REPLACED))
                 .containsKey("etcd 3.7.4 rejects it, and needs --feature-gates=InitialCorruptCheck=true");
-        assertThat(imported("ETCD_ENABLE_V2=true", Map.of(), false).dropped())
+        assertThat(imported("ETCD_ENABLE_V2=true", Map.of(), false).account().byReason(Fate.IGNORED))
                 .containsEntry("no setting of etcd 3.7.4", List.of("ETCD_ENABLE_V2"));
     }
 
