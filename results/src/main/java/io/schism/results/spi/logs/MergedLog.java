@@ -97,7 +97,7 @@ public final class MergedLog {
     }
 
     /** Returns the log files in the subdirectories of a directory. */
-    static List<Path> files(Path parent, List<String> problems) {
+    public static List<Path> files(Path parent, List<String> problems) {
         return list(parent, problems).stream()
                 .flatMap(node -> list(node, problems).stream())
                 .filter(file ->

@@ -90,6 +90,10 @@ final class RealTimeScope {
                 && effects.stream().noneMatch(Effect::erasesState);
     }
 
+    void add(ScopeItem item) {
+        items.add(item);
+    }
+
     /** Records what the faults were to exercise, and have not. Call this after {@link #healed}. */
     void missed(Missing missing) {
         switch (missing) {

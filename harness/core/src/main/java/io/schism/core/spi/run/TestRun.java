@@ -5,6 +5,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.InputRefused;
+import io.schism.api.spi.system.LoggedSettings;
 import io.schism.base.InputException;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.CheckResult;
@@ -12,6 +13,7 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.core.internal.faults.CoverageFeedback;
+import io.schism.core.internal.logs.SettingsComparison;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.supervisor.LinkageWatch;
 import io.schism.core.internal.supervisor.ResourceWatch;
@@ -32,7 +34,9 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.result.Observed;
+import io.schism.results.spi.result.Problem;
 import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunLock;
 import io.schism.results.spi.store.RunStore;
@@ -154,6 +158,7 @@ public final class TestRun {
         }
         Optional<InputException> mistake = load.finish();
         sweep.catchUp();
+        compareSettings(directory);
         Observed observed = scope.addTo(
                 failFast.confirm(conclusion.check(failedFast())),
                 recording.checking.options().checkers());
@@ -242,6 +247,17 @@ public final class TestRun {
                             failure.time(), failure.message().get())));
             Optional.ofNullable(firstRefusal.get())
                     .ifPresent(refusal -> events().publish(new HarnessFailed(refusal.time(), refusal.message())));
+        }
+    }
+
+    /** Asks the servers' logs whether the user's settings were in force. */
+    private void compareSettings(RunDirectory directory) {
+        if (configuration().get(TestKey.KEEP_SETTINGS) && run.system() instanceof LoggedSettings system) {
+            SettingsComparison.of(system, directory.path()).ifPresent(comparison -> {
+                comparison.problem().ifPresent(reason -> run.problems().add(Problem.Kind.SHORTFALL, reason));
+                scope.add(comparison.scope());
+                run.progressLog().accept(comparison.describe());
+            });
         }
     }
 

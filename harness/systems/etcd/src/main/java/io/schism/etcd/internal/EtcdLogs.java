@@ -23,14 +23,18 @@ final class EtcdLogs {
 
     private EtcdLogs() {}
 
+    /** Returns the fields of a line; empty if it is no whole JSON object. */
+    static Map<String, @Nullable Object> fields(String line) {
+        try {
+            return line.startsWith("{") ? Json.object(line) : Map.of();
+        } catch (JacksonException truncated) {
+            return Map.of();
+        }
+    }
+
     /** Parses a line into its message, followed by the other fields as {@code name=value}. */
     static LogLine parse(String line) {
-        Map<String, @Nullable Object> fields;
-        try {
-            fields = line.startsWith("{") ? Json.object(line) : Map.of();
-        } catch (JacksonException truncated) {
-            fields = Map.of();
-        }
+        Map<String, @Nullable Object> fields = fields(line);
         if (!(fields.get("msg") instanceof String summary)) {
             return LogLine.ofText(line); // a panic, or the output of another program
         }

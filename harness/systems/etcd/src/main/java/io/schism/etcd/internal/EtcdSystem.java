@@ -15,6 +15,7 @@ import io.schism.api.spi.system.AdminRequests;
 import io.schism.api.spi.system.CapabilityProbe;
 import io.schism.api.spi.system.ClientAccess;
 import io.schism.api.spi.system.FaultControls;
+import io.schism.api.spi.system.LoggedSettings;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.spi.system.Snapshots;
 import io.schism.api.spi.system.StoreFeatures;
@@ -98,6 +99,7 @@ public final class EtcdSystem
                 Leadership,
                 ElectionTimeout,
                 LogPatterns,
+                LoggedSettings,
                 Packaged,
                 DataLayout,
                 NodeRequirements,
@@ -380,6 +382,21 @@ public final class EtcdSystem
                         },
                         Long.parseLong(line.group(2))))
                 : Optional.empty();
+    }
+
+    @Override
+    public Map<String, String> intendedSettings() {
+        return configuredByUser ? Map.of() : StartupSettings.ofFlags(EtcdFlags.ofSettings(release.version(), settings));
+    }
+
+    @Override
+    public Map<String, String> loggedSettings(List<String> log) {
+        return StartupSettings.ofLog(log);
+    }
+
+    @Override
+    public boolean isSameValue(String intended, String logged) {
+        return StartupSettings.isSame(intended, logged);
     }
 
     @Override
