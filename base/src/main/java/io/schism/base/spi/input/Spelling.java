@@ -7,6 +7,7 @@ import java.util.Optional;
 /** Suggests corrections for misspelled names. */
 public final class Spelling {
     private static final int MAX_NAMES_AFTER_MATCH = 10;
+    private static final int MAX_SLIPS = 2;
 
     private Spelling() {}
 
@@ -21,6 +22,11 @@ public final class Spelling {
                 .map(name -> "; did you mean " + name + "?"
                         + (names.size() > MAX_NAMES_AFTER_MATCH ? "" : " Choose one of " + all))
                 .orElse("; choose one of " + all);
+    }
+
+    /** Returns the name of which an input is almost certainly a misspelling, where other names are valid too. */
+    public static Optional<String> intended(String input, Collection<String> names) {
+        return nearest(input, names).filter(name -> editDistance(input, name) <= MAX_SLIPS);
     }
 
     /** Returns the name with the smallest edit distance, or empty if there are no names. */

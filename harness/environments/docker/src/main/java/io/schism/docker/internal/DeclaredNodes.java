@@ -32,13 +32,22 @@ record DeclaredNodes(List<String> named, Map<String, String> settings) {
      */
     static DeclaredNodes of(
             ComposeModel model, List<String> option, DatabaseProvider system, List<ServerOption> options) {
-        if (!(system instanceof ComposeServers)) {
+        if (!(system instanceof ComposeServers reader)) {
             return new DeclaredNodes(option, Map.of());
         }
         Map<String, Server> servers = servers(model, system);
         Map<String, OptionalInt> chosen = model.namedNodes(option);
+        List<String> recognized = model.services().stream()
+                .filter(service -> model.replicas(service) > 0
+                        && reader.serverOf(model.variables(service)).isPresent())
+                .toList();
+        // What rules a node out, such as the host's network, is the cause of whatever else would be missing.
+        new LeftOut(model).requireNoneOf(chosen.isEmpty() ? recognized : List.copyOf(chosen.keySet()));
         chosen.keySet().forEach(model::requireTarget);
         if (chosen.isEmpty()) {
+            if (servers.isEmpty()) {
+                recognized.forEach(model::requireTarget);
+            }
             model.refuseIf(
                     servers.isEmpty(), "no service has the variables of a node of " + system.name() + "; " + HINT);
             servers.keySet().forEach(service -> chosen.put(service, OptionalInt.empty()));

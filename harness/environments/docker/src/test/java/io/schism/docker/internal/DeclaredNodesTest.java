@@ -74,6 +74,14 @@ class DeclaredNodesTest {
                 .hasMessageContaining(error);
     }
 
+    @ParameterizedTest
+    @CsvSource({"a=host b=host, ''", "a=host b=host, a b", "a=host b=x, ''"})
+    void namesTheHostsNetworkAsTheCause(String services, String named) {
+        assertThatThrownBy(() -> declare(services, named, List.of()))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("a has network_mode: host");
+    }
+
     /** Takes each service as {@code NAME}, {@code NAME=CLUSTER} or {@code NAME=CLUSTER=ARGUMENT}. */
     private static DeclaredNodes declare(String services, String named, List<ServerOption> options) {
         ObjectNode file = JsonNodeFactory.instance.objectNode();
@@ -82,6 +90,9 @@ class DeclaredNodesTest {
             ObjectNode defined = file.withObjectProperty("services").putObject(parts[0]);
             if (parts.length > 1) {
                 defined.putObject("environment").put("CLUSTER", parts[1]);
+            }
+            if (service.endsWith("=host")) {
+                defined.put("network_mode", "host");
             }
             if (parts.length > 2) {
                 defined.putArray("command").add("--override").add(parts[2]);

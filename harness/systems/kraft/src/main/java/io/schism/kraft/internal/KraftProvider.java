@@ -1,5 +1,6 @@
 package io.schism.kraft.internal;
 
+import io.schism.kraft.internal.node.KnownProperties;
 import io.schism.api.cluster.Guarantees;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.bugs.Violation;
@@ -86,7 +87,10 @@ public final class KraftProvider
             SystemOptions options, Optional<String> selector, Function<Optional<String>, Kafka> builds) {
         Kafka initial = builds.apply(selector);
         Map<String, String> given = Upgrades.withoutTarget(options.settings());
-        KraftSettings settings = KraftSettings.of(given, initial.release());
+        KraftSettings settings = KraftSettings.of(given);
+        if (!given.isEmpty()) {
+            KnownProperties.of(initial.release()).check(given, initial.image().isEmpty(), options.progress());
+        }
         Optional<Kafka> target = Optional.ofNullable(options.settings().get(Upgrades.TO))
                 .filter(name -> !name.isBlank())
                 .map(name -> builds.apply(Optional.of(name)));

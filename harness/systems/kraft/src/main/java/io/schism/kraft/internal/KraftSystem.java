@@ -25,7 +25,6 @@ import io.schism.api.system.Packaging;
 import io.schism.api.system.RaftProtocol;
 import io.schism.base.spi.file.KnownDigests;
 import io.schism.base.spi.secret.Secrets;
-import io.schism.checkers.UsageException;
 import io.schism.kraft.internal.KraftUpgrades.Kafka;
 import io.schism.kraft.internal.client.ControllerApi;
 import io.schism.kraft.internal.client.ControllerApi.Quorum;
@@ -155,16 +154,12 @@ final class KraftSystem
                 node -> ControllerConnection.once(environment.clientAddress(node), api.ledQuorum(), timeout));
     }
 
-    /** A voter that is no node would escape the faults and the final reads, and its votes would be invisible. */
     @Override
     public void setUp(Environment environment, Node leader, Duration timeout) {
-        int nodes = environment.nodes().size();
-        for (Quorum quorum : leaders(environment, timeout).values()) {
-            if (quorum.voters() > nodes) {
-                throw new UsageException("the quorum has " + quorum.voters() + " voters, but only " + nodes
-                        + " are nodes; name them all with --compose-nodes");
-            }
-        }
+        Voters.await(
+                environment.nodes().size(),
+                () -> leaders(environment, timeout).values().stream().max(Comparator.comparingInt(Quorum::epoch)),
+                timeout);
     }
 
     @Override

@@ -23,6 +23,12 @@ public final class ServerProperties implements PropertyDefinitions {
     }
 
     @Override
+    public boolean isPassword(String name) {
+        ConfigDef.ConfigKey key = definitions.configKeys().get(name);
+        return key != null && key.type == ConfigDef.Type.PASSWORD;
+    }
+
+    @Override
     public Optional<String> invalidReason(String name, String value) {
         ConfigDef.ConfigKey key = definitions.configKeys().get(name);
         // Only the controllers need the classes that a property names.

@@ -31,10 +31,10 @@ public final class KraftSettings {
             "how long a candidate waits for votes before it tries again; Kafka's default");
 
     private static final Parameter<String> OTHER =
-            Parameter.text("*", "", "any other server property of the release, except its addresses and directories");
+            Parameter.text("*", "", "any other property of the release or its plug-ins, except its addresses and directories");
 
     /** The value that leaves a property to Kafka. */
-    private static final String AS_RELEASED = "as-released";
+    static final String AS_RELEASED = "as-released";
 
     /** The properties whose defaults differ from Kafka's. */
     private static final List<Parameter<?>> FREQUENT_SNAPSHOTS = List.of(
@@ -98,34 +98,9 @@ public final class KraftSettings {
         return FREQUENT_SNAPSHOTS.stream().collect(Collectors.toMap(Parameter::name, _ -> AS_RELEASED));
     }
 
-    /**
-     * Like {@link #of(Map)}, and checks the user's values against a release, since Kafka ignores a misspelled property.
-     *
-     * @throws UsageException if the release lacks a property, or rejects its value
-     */
-    public static KraftSettings of(Map<String, String> overrides, KafkaRelease release) {
-        KraftSettings settings = of(overrides);
-        if (overrides.isEmpty()) {
-            return settings;
-        }
-        PropertyDefinitions defined = release.bind(PropertyDefinitions.class, "ServerProperties");
-        overrides.forEach((name, value) -> {
-            if (!defined.names().contains(name)) {
-                throw new UsageException("the setting " + name + " is not a server property of Kafka "
-                        + release.version()
-                        + Spelling.nearest(name, List.copyOf(defined.names()))
-                                .map(nearest -> "; did you mean " + nearest + "?")
-                                .orElse(""));
-            }
-            Optional.of(value)
-                    .filter(given -> !given.equals(AS_RELEASED))
-                    .flatMap(given -> defined.invalidReason(name, given))
-                    .ifPresent(reason -> {
-                        throw new UsageException(
-                                "Kafka " + release.version() + " rejects the setting " + name + ": " + reason);
-                    });
-        });
-        return settings;
+    /** Returns whether Schism chooses the value of a property. */
+    public static boolean isManaged(String name) {
+        return MANAGED.contains(name);
     }
 
     /** Returns only the named properties, for controllers that do not get Schism's defaults. */

@@ -7,6 +7,9 @@ import java.util.Set;
 public interface PropertyDefinitions {
     Set<String> names();
 
+    /** Returns whether Kafka hides the value of a property. */
+    boolean isPassword(String name);
+
     /** Returns why a defined property cannot have a value. The reason never quotes a password. */
     Optional<String> invalidReason(String name, String value);
 }

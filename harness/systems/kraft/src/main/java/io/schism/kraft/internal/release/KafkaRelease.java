@@ -1,5 +1,8 @@
 package io.schism.kraft.internal.release;
 
+import io.schism.base.spi.text.VersionOrder;
+import java.util.stream.Stream;
+import java.util.Objects;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.BuildFiles;
 import io.schism.base.spi.file.DirectoryTree;
@@ -31,7 +34,7 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
     private static final Pattern NO_CODE = Pattern.compile(".*-(tests?|sources|javadoc|scaladoc)\\.jar");
 
     /** A campaign's runs share the classes of a release, instead of loading and compiling them for each. */
-    private static final Map<KafkaRelease, ClassLoader> LOADERS = new ConcurrentHashMap<>();
+    private static final Map<KafkaRelease, BindingLoader> LOADERS = new ConcurrentHashMap<>();
 
     public KafkaRelease {
         jars = List.copyOf(jars);
@@ -40,7 +43,8 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
     /**
      * Finds the jars, and downloads those of a release once.
      *
-     * @param program the value of {@code --binary}; empty for the {@link #NEWEST} release
+     * @param program the value of {@code --binary}; empty for the {@link #NEWEST} release. A series such as {@code 4.2}
+     *     selects its newest installed release, or else its latest.
      * @throws UsageException if the value names no supported Kafka
      * @throws EnvironmentException if the release cannot be downloaded
      */
@@ -50,9 +54,9 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
             throw new UsageException("--binary: " + reason);
         });
         return in(
-                isVersion(named)
+                isVersion(named) || isSeries(named)
                         ? new KafkaFetcher()
-                                .fetch(named, Optional.empty(), progress)
+                                .fetch(newestIn(named, KafkaFetcher.cache()), Optional.empty(), progress)
                                 .directory()
                         : Path.of(named).toAbsolutePath().normalize());
     }
@@ -67,7 +71,7 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
 
     /** Returns why a value of {@code --binary} names neither a directory nor a supported release. */
     public static Optional<String> unsupportedReason(String program) {
-        if (isVersion(program)) {
+        if (isVersion(program) || isSeries(program)) {
             return tooOld(program);
         }
         return Files.isDirectory(Path.of(program))
@@ -107,7 +111,7 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
      * @throws EnvironmentException if this Kafka lacks what the class needs
      */
     public <T> T bind(Class<T> type, String simpleName) {
-        ClassLoader loader = LOADERS.computeIfAbsent(this, release -> new BindingLoader(version, jars));
+        ClassLoader loader = loader();
         // Kafka's static initializers load the default classes of their properties through the context loader.
         Thread thread = Thread.currentThread();
         ClassLoader previous = thread.getContextClassLoader();
@@ -125,6 +129,27 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
         } finally {
             thread.setContextClassLoader(previous);
         }
+    }
+
+    /** Returns whether one of the jars has a class, without loading it. */
+    public boolean hasClass(String name) {
+        return loader().findResource(name.replace('.', '/') + ".class") != null;
+    }
+
+    private BindingLoader loader() {
+        return LOADERS.computeIfAbsent(this, _ -> new BindingLoader(version, jars));
+    }
+
+    /** Returns the newest release of a series that a cache has; otherwise, and for a release, the argument. */
+    static String newestIn(String named, Path cache) {
+        return Stream.of(Objects.requireNonNullElse(cache.toFile().list(), new String[0]))
+                .filter(release -> isVersion(release) && release.startsWith(named + "."))
+                .max(VersionOrder.OLDEST_FIRST)
+                .orElse(named);
+    }
+
+    private static boolean isSeries(String program) {
+        return program.matches("\\d+\\.\\d+");
     }
 
     static boolean isVersion(String program) {

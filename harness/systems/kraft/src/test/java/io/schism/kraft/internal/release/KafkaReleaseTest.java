@@ -48,6 +48,17 @@ class KafkaReleaseTest {
     }
 
     @Test
+    void selectsTheNewestInstalledReleaseOfASeries() throws IOException {
+        create(directory, "4.2.9 4.2.10 4.20.1 4.3.0 4.2.11.part");
+
+        assertThat(KafkaRelease.newestIn("4.2", directory)).isEqualTo("4.2.10");
+        assertThat(KafkaRelease.newestIn("4.2.9", directory)).isEqualTo("4.2.9");
+        assertThat(KafkaRelease.newestIn("4.1", directory)).isEqualTo("4.1");
+        assertThat(KafkaRelease.unsupportedReason("4.2")).isEmpty();
+        assertThat(KafkaRelease.unsupportedReason("3.8")).get().asString().contains("use 3.9 or later");
+    }
+
+    @Test
     void supportsReleasesFromThreeNine() {
         assertThat(KafkaRelease.unsupportedReason("3.9.0")).isEmpty();
         assertThat(KafkaRelease.unsupportedReason("4.0.0")).isEmpty();
