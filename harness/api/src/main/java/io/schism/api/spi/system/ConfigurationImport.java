@@ -37,8 +37,12 @@ public interface ConfigurationImport {
      */
     record Assignment(String name, String value, Syntax syntax, boolean resolved) {}
 
-    /** The configuration of one server. Of two keys with the same name and syntax, the later one counts. */
-    record Server(List<Assignment> keys, Reader reader, DeploymentProfile deployment) {}
+    /**
+     * The configuration of one server. Of two keys with the same name and syntax, the later one counts.
+     *
+     * @param deployment empty for a {@link PropertiesImport}
+     */
+    record Server(List<Assignment> keys, Reader reader, Optional<DeploymentProfile> deployment) {}
 
     /**
      * A key that has become a setting.

@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -312,17 +311,7 @@ final class ConfigurationParser {
     }
 
     private void readProperties(String text, Section section) {
-        try {
-            // One line at a time, because Properties forgets the order of the keys and their repetitions.
-            for (String line : text.split("(?<!\\\\)\n", -1)) {
-                Properties property = new Properties();
-                property.load(new StringReader(line));
-                property.forEach((key, value) ->
-                        add(section, key.toString(), value.toString(), Syntax.KEY, Notation.assignment("")));
-            }
-        } catch (IllegalArgumentException | IOException e) {
-            throw new UsageException("is not a valid properties file", e);
-        }
+        PropertiesFile.load(text, (key, value) -> add(section, key, value, Syntax.KEY, Notation.assignment("")));
     }
 
     /** Reads the properties of a Hadoop configuration, or of a fragment of one. */

@@ -63,7 +63,7 @@ final class DeployedReader {
         var deployment = reader.deployment(members);
         return Optional.of(new Deployed(
                 servers.stream()
-                        .map(server -> new Server(keys(server), audience.get(), deployment))
+                        .map(server -> new Server(keys(server), audience.get(), Optional.of(deployment)))
                         .toList(),
                 servers.stream().map(server -> server.container).toList(),
                 Optional.of(withDefaults(servers.get(0).image)).filter(image -> !image.isEmpty()),

@@ -10,6 +10,7 @@ import io.schism.api.spi.system.ConfigurationImport.Imported;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.api.spi.system.KeyAccount;
 import io.schism.api.spi.system.KeyAccount.Fate;
+import io.schism.api.spi.system.PropertiesImport;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.timeouts.TimeoutModel;
@@ -138,7 +139,7 @@ public final class FromFile {
     }
 
     private List<String> settingsAsWritten(Found found) {
-        if (!(found.model instanceof ConfigurationImport importer)) {
+        if (!(found.reader() instanceof ConfigurationImport importer)) {
             return importTimeouts(found).account().subjects(Fate.TAKEN);
         }
         return found.deployed.servers().stream()
@@ -166,23 +167,45 @@ public final class FromFile {
         return given.has(TestKey.FROM) ? supplied.withDefault(TestKey.STORAGE, List.of(Medium.VOLUME.id())) : supplied;
     }
 
-    private record Found(DatabaseProvider system, TimeoutModel model, Deployed deployed) {}
+    /** @param model empty for a {@link PropertiesImport} */
+    private record Found(DatabaseProvider system, Optional<TimeoutModel> model, Deployed deployed) {
+        /** Returns what may implement {@link ConfigurationImport}. */
+        Object reader() {
+            return model.isPresent() ? model.get() : system;
+        }
+    }
 
     /** Returns the first system whose configuration the file is. */
     private Found find() {
         List<DatabaseProvider> candidates = test.find(TestKey.SYSTEM)
                 .map(name -> List.of(plugins.system(name)))
                 .orElseGet(plugins::systems);
+        DatabaseProvider owner =
+                PropertiesFile.systemOf(text, plugins.systems()).orElse(null);
+        if (owner instanceof PropertiesImport properties) {
+            if (candidates.stream().noneMatch(system -> system.name().equals(owner.name()))) {
+                throw new UsageException(file + " configures " + owner.name() + ", not " + test.get(TestKey.SYSTEM)
+                        + "; pass --system " + owner.name());
+            }
+            return new Found(owner, Optional.empty(), aboutFile(() -> PropertiesFile.read(file, text, properties)));
+        }
+        if (candidates.size() == 1 && candidates.getFirst() instanceof PropertiesImport properties) {
+            throw new UsageException(file + " is not " + properties.fileDescription()
+                    + "; pass that file by itself, as the server has it, or test a Compose file with --compose");
+        }
         List<InputException> refusals = new ArrayList<>();
         List<String> names = new ArrayList<>();
+        StringBuilder others = new StringBuilder();
         for (DatabaseProvider system : candidates) {
-            if (system instanceof Tunable tunable) {
+            if (system instanceof PropertiesImport properties) {
+                others.append(", nor ").append(properties.fileDescription()).append(" by itself");
+            } else if (system instanceof Tunable tunable) {
                 TimeoutModel model = tunable.timeoutModel();
                 names.add(model.displayName());
                 try {
                     Optional<Deployed> deployed = aboutFile(() -> new DeployedReader(file, model).read(text));
                     if (deployed.isPresent()) {
-                        return new Found(system, model, deployed.get());
+                        return new Found(system, Optional.of(model), deployed.get());
                     }
                 } catch (InputException e) {
                     refusals.add(e);
@@ -197,6 +220,7 @@ public final class FromFile {
                         ? "--from cannot read a configuration of " + test.get(TestKey.SYSTEM) + "; use --set"
                         : file + " is no configuration of a server of "
                                 + String.join(" or ", names.stream().distinct().toList())
+                                + others
                                 + "; pass the file that starts or configures one");
     }
 
@@ -216,7 +240,7 @@ public final class FromFile {
                 .withDefault(TestKey.KEEP_SETTINGS, true)
                 .withOptional(TestKey.NODES, size);
         size.ifPresent(members -> taken.add(members + " members"));
-        if (found.model instanceof ConfigurationImport) {
+        if (found.reader() instanceof ConfigurationImport) {
             Optional<String> image = found.deployed.image();
             Optional<String> obstacle = image.flatMap(any -> obstacleToImage());
             if (test.has(TestKey.IMAGE)
@@ -247,7 +271,7 @@ public final class FromFile {
         Map<String, List<String>> dropped = new LinkedHashMap<>();
         TestSpec resolved = cluster(found, taken, dropped);
         Imported imported;
-        if (found.model instanceof ConfigurationImport importer) {
+        if (found.reader() instanceof ConfigurationImport importer) {
             imported = importServers(importer, found.deployed, resolved);
             List<String> storage = test.has(TestKey.STORAGE) ? List.of() : storage(importer, found, resolved, dropped);
             if (!storage.isEmpty() && lockStep) {
@@ -349,7 +373,7 @@ public final class FromFile {
                         .flatMap(environment -> environment instanceof ImageStore.Provider images
                                 ? images.defaults(name)
                                 : Optional.empty()));
-        String program = ConfigurationReader.program(found.model);
+        String program = found.model.map(ConfigurationReader::program).orElse(found.system.name());
         List<Storage> all = new ArrayList<>();
         for (int i = 0; i < deployed.servers().size(); i++) {
             DeployedContainer container = deployed.containers().get(i);
@@ -377,8 +401,10 @@ public final class FromFile {
     }
 
     private Imported importTimeouts(Found found) {
-        Configuration read = aboutFile(() -> Configuration.read(file.toString(), text, found.model, Optional.empty()));
-        return TimeoutImport.of(read, found.deployed.servers().getFirst().keys(), found.model, test.get(TestKey.SET));
+        Configuration read =
+                aboutFile(() -> Configuration.read(file.toString(), text, found.model.orElseThrow(), Optional.empty()));
+        return TimeoutImport.of(
+                read, found.deployed.servers().getFirst().keys(), found.model.orElseThrow(), test.get(TestKey.SET));
     }
 
     private void report(String verb, Map<String, List<String>> groups) {

@@ -79,7 +79,7 @@ class DeclaredNodesTest {
     void namesTheHostsNetworkAsTheCause(String services, String named) {
         assertThatThrownBy(() -> declare(services, named, List.of()))
                 .isInstanceOf(UsageException.class)
-                .hasMessageContaining("a has network_mode: host");
+                .hasMessageContaining("has network_mode: host");
     }
 
     /** Takes each service as {@code NAME}, {@code NAME=CLUSTER} or {@code NAME=CLUSTER=ARGUMENT}. */

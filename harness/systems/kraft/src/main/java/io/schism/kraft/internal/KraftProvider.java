@@ -1,13 +1,14 @@
 package io.schism.kraft.internal;
 
-import io.schism.kraft.internal.node.KnownProperties;
 import io.schism.api.cluster.Guarantees;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.bugs.Violation;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.spi.system.ComposeServers;
 import io.schism.api.spi.system.ComposeSettings;
+import io.schism.api.spi.system.ConfigurationImport;
 import io.schism.api.spi.system.Documented;
+import io.schism.api.spi.system.PropertiesImport;
 import io.schism.api.spi.system.TimeoutProperties;
 import io.schism.api.spi.system.UpgradePaths;
 import io.schism.api.spi.system.Upgrades;
@@ -24,6 +25,9 @@ import io.schism.kraft.internal.KraftUpgrades.Kafka;
 import io.schism.kraft.internal.client.SubscriptionWorkload;
 import io.schism.kraft.internal.compose.ImageVersion;
 import io.schism.kraft.internal.compose.ServiceVariables;
+import io.schism.kraft.internal.configuration.ControllerFile;
+import io.schism.kraft.internal.configuration.KraftImport;
+import io.schism.kraft.internal.node.KnownProperties;
 import io.schism.kraft.internal.node.KraftSettings;
 import io.schism.kraft.internal.node.QuorumTimeouts;
 import io.schism.kraft.internal.release.KafkaRelease;
@@ -49,6 +53,7 @@ public final class KraftProvider
                 ComposeServers,
                 ComposeSettings,
                 UpgradePaths,
+                PropertiesImport,
                 TimeoutProperties {
     private static final Parameter<?> UPGRADE_TO =
             Parameter.text(Upgrades.TO, "", "the target of an [upgrade](faults.md#upgrades)");
@@ -115,7 +120,7 @@ public final class KraftProvider
     }
 
     @Override
-    public Optional<Server> serverOf(Map<String, String> variables) {
+    public Optional<ComposeServers.Server> serverOf(Map<String, String> variables) {
         return new ServiceVariables(variables).controller(QuorumTimeouts.NAMES);
     }
 
@@ -124,6 +129,32 @@ public final class KraftProvider
         return explicit.entrySet().stream()
                 .map(setting -> ServiceVariables.option(setting.getKey(), Secrets.reveal(setting.getValue())))
                 .toList();
+    }
+
+    @Override
+    public String fileDescription() {
+        return "Kafka's controller.properties or server.properties";
+    }
+
+    @Override
+    public boolean recognizes(Set<String> keys) {
+        return ControllerFile.isOfServer(keys);
+    }
+
+    @Override
+    public Optional<Integer> voters(List<Assignment> keys) {
+        return new ControllerFile(keys).voters();
+    }
+
+    @Override
+    public boolean isSetting(Assignment key) {
+        return KraftImport.isSetting(key);
+    }
+
+    @Override
+    public Imported importConfiguration(ConfigurationImport.Server server, SystemOptions options, boolean lockStep) {
+        KnownProperties known = KnownProperties.of(KafkaRelease.select(options.program(), options.progress()));
+        return new KraftImport(new ControllerFile(server.keys()), known, options.settings()).run();
     }
 
     @Override

@@ -134,7 +134,7 @@ public final class EtcdImport {
 
     /** Undoes the defaults of Schism that are not those of the deployment. */
     private void restoreDefaults() {
-        Timeouts timeouts = server.deployment().defaults();
+        Timeouts timeouts = server.deployment().orElseThrow().defaults();
         settings.put(EtcdSettings.HEARTBEAT.name(), timeouts.heartbeat().toMillis() + "ms");
         settings.put(EtcdSettings.ELECTION_TIMEOUT.name(), timeouts.election().toMillis() + "ms");
         if (!version.atLeast(3, 6)) {
@@ -307,7 +307,9 @@ public final class EtcdImport {
         boolean product = server.reader() == Reader.PRODUCT;
         if (product) {
             account.note(
-                    Fate.REPLACED, "the mutual TLS of " + server.deployment().id(), EQUIVALENT);
+                    Fate.REPLACED,
+                    "the mutual TLS of " + server.deployment().orElseThrow().id(),
+                    EQUIVALENT);
         }
         boolean clients = product || isEncrypted("listen-client-urls", "cert-file", "auto-tls");
         boolean peers = product || isEncrypted("listen-peer-urls", "peer-cert-file", "peer-auto-tls");

@@ -14,6 +14,7 @@ import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -118,7 +119,7 @@ class EtcdImportTest {
         Server server = new Server(
                 keys,
                 Reader.SERVER,
-                new EtcdProvider().timeoutModel().deployments().get(0));
+                Optional.of(new EtcdProvider().timeoutModel().deployments().get(0)));
         return new EtcdImport(server, given, new EtcdVersion(3, 7, "3.7.4"), HELP, lockStep)
                 .run(flags -> flags.stream()
                         .filter(flag -> flag.matches("--(experimental|enable-v2).*"))

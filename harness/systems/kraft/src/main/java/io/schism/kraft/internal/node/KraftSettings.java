@@ -1,15 +1,12 @@
 package io.schism.kraft.internal.node;
 
 import io.schism.api.spi.system.Settings;
-import io.schism.base.spi.input.Spelling;
 import io.schism.checkers.UsageException;
-import io.schism.kraft.internal.release.KafkaRelease;
 import io.schism.nemesis.plan.Parameter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -30,8 +27,8 @@ public final class KraftSettings {
             Integer.MAX_VALUE,
             "how long a candidate waits for votes before it tries again; Kafka's default");
 
-    private static final Parameter<String> OTHER =
-            Parameter.text("*", "", "any other property of the release or its plug-ins, except its addresses and directories");
+    private static final Parameter<String> OTHER = Parameter.text(
+            "*", "", "any other property of the release or its plug-ins, except its addresses and directories");
 
     /** The value that leaves a property to Kafka. */
     static final String AS_RELEASED = "as-released";

@@ -1,23 +1,23 @@
 package io.schism.kraft.internal.release;
 
-import io.schism.base.spi.text.VersionOrder;
-import java.util.stream.Stream;
-import java.util.Objects;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.BuildFiles;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.linkage.CauseChain;
+import io.schism.base.spi.text.VersionOrder;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The Kafka that {@code --binary} selects: a release, or the jars in a directory. Thread-safe.

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.plan;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.text.TextFiles;
+import io.schism.core.spi.configuration.PropertiesFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -17,12 +18,17 @@ final class NamedSystem {
     private NamedSystem() {}
 
     /**
-     * Returns the system of {@code --plugin}, or else the one that the image or the file of the cluster mentions outside
+     * Returns the system whose properties the file has, or that of {@code --plugin}, or else the one that the image or the file of the cluster mentions outside
      * comments. Empty if there is none, or more than one.
      */
     static Optional<String> in(TestSpec target, Plugins plugins) {
         if (TestKey.OWN_CLUSTER.stream().noneMatch(target::has)) {
             return Optional.empty();
+        }
+        Optional<DatabaseProvider> owner = target.find(TestKey.FROM)
+                .flatMap(file -> PropertiesFile.systemOf(TextFiles.read(Path.of(file)), plugins.systems()));
+        if (owner.isPresent()) {
+            return owner.map(DatabaseProvider::name);
         }
         Stream<String> files = Stream.of(TestKey.COMPOSE, TestKey.FROM)
                 .flatMap(key -> target.find(key).stream())

@@ -10,6 +10,7 @@ import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.configuration.Configuration;
+import io.schism.core.spi.configuration.FromFile;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
@@ -19,6 +20,7 @@ import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.command.simulate.SimulateCommand;
 import io.schism.tune.internal.command.simulate.TopologyOptions;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -162,6 +164,40 @@ final class ClusterOptions {
                 throw new UsageException(key.option() + " (" + file + ") " + e.getMessage() + " (see --current)", e);
             }
         });
+    }
+
+    /** Returns the value of {@code --from}. */
+    Optional<String> from() {
+        return own.find(TestKey.FROM);
+    }
+
+    /**
+     * Takes the settings and the size from a server's properties, as {@code schism test --from} does, in place of the file.
+     *
+     * @param notes receives what was taken, replaced and dropped
+     */
+    void adoptProperties(String file, String system, Plugins plugins, PrintWriter notes) {
+        if (own.has(TestKey.COMPOSE)
+                || from().filter(other -> !other.equals(file)).isPresent()) {
+            throw new UsageException(
+                    "--current and " + configuredBy().orElseThrow().option() + " both configure the servers; omit one");
+        }
+        TestSpec resolved = FromFile.resolve(
+                own.with(TestKey.FROM, file)
+                        .with(TestKey.SYSTEM, system)
+                        .withOptional(TestKey.BINARY, Optional.ofNullable(binary))
+                        .withOptional(TestKey.NODES, nodes())
+                        .withSettings(settings),
+                plugins,
+                notes::println);
+        resolved.find(TestKey.NODES).filter(size -> size < 3 && nodes == null).ifPresent(size -> {
+            throw new UsageException(file + " has " + Formats.count(size, "voter")
+                    + ", so no other can take over from a leader; plan a larger quorum with --nodes 3");
+        });
+        settings = resolved.get(TestKey.SET);
+        own = own.without(TestKey.FROM)
+                .with(TestKey.KEEP_SETTINGS, true)
+                .withOptional(TestKey.NODES, resolved.find(TestKey.NODES));
     }
 
     Optional<Integer> nodes() {

@@ -1,14 +1,18 @@
 package io.schism.tune.internal.command;
 
+import io.schism.api.spi.system.PropertiesImport;
+import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.configuration.Configuration;
+import io.schism.core.spi.configuration.PropertiesFile;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -24,8 +28,10 @@ import io.schism.tune.internal.command.simulate.TimeoutArguments;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;
 import io.schism.tune.internal.observation.Observations;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,7 +124,7 @@ public final class TuneCommand extends Subcommand {
             paramLabel = "SETTING",
             description =
                     "The setting in use: 100ms/1s, flags, variables, properties or a configuration file (default: as"
-                            + " your data shows). For kraft, a fetch timeout; for a system from --plugin, an election timeout.")
+                            + " your data shows). For kraft, a fetch timeout or a properties file; for a system from --plugin, an election timeout.")
     private @Nullable String current;
 
     @Option(
@@ -220,7 +226,27 @@ public final class TuneCommand extends Subcommand {
             keys = DeploymentFile.apply(file, spec);
         }
         cluster.read(spec);
+        adoptProperties();
         return execute(progress());
+    }
+
+    /** Turns a file of properties in {@code --current} or {@code --from} into the system and its settings. */
+    private void adoptProperties() {
+        Optional<String> stated = Optional.ofNullable(current).filter(text -> new File(text).isFile());
+        stated.or(cluster::from).ifPresent(path -> {
+            Optional<DatabaseProvider> named = Optional.ofNullable(system)
+                    .map(name -> keys.interpret("system", () -> plugins().system(name)));
+            named.filter(PropertiesImport.class::isInstance)
+                    .or(() -> Optional.of(Path.of(path))
+                            .filter(Files::isRegularFile)
+                            .flatMap(it -> PropertiesFile.systemOf(
+                                    TextFiles.read(it), plugins().systems())))
+                    .ifPresent(owner -> {
+                        system = named.orElse(owner).name();
+                        cluster.adoptProperties(path, system, plugins(), progress());
+                        current = stated.isPresent() ? null : current;
+                    });
+        });
     }
 
     private int execute(PrintWriter progress) throws IOException {

@@ -1,0 +1,98 @@
+package io.schism.core.spi.configuration;
+
+import io.schism.api.spi.system.ConfigurationImport.Assignment;
+import io.schism.api.spi.system.ConfigurationImport.Reader;
+import io.schism.api.spi.system.ConfigurationImport.Server;
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.api.spi.system.PropertiesImport;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.checkers.UsageException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a file as a server does that loads it into {@link Properties}. Stateless. */
+public final class PropertiesFile {
+    /** Any text loads as properties. Nested YAML and a script may hold those of several servers, or only some. */
+    private static final Pattern ENCLOSING = Pattern.compile(
+            "(?m)\\A#!/|^[^#!\\r\\n]*<<-? ?['\"]?[A-Z]|^( *+)[\\w.-]++: *+(?:[|>][-+]?)? *+\\R\\1 ++[^\\s#!]");
+
+    /** The rest of a value whose backslash is missing becomes a key, and may be a part of a private key or a password. */
+    private static final Pattern NAME =
+            Pattern.compile("(?=.*\\.)[^\"'+/]{1,200}|[a-z][a-z0-9_-]{0,40}|[A-Z][A-Z0-9_]{0,60}");
+
+    private PropertiesFile() {}
+
+    /** Returns the system whose server the text configures, among those that implement {@link PropertiesImport}. */
+    public static Optional<DatabaseProvider> systemOf(String text, Collection<DatabaseProvider> systems) {
+        if (ENCLOSING.matcher(text).find()) {
+            return Optional.empty();
+        }
+        Map<String, String> properties = new LinkedHashMap<>();
+        try {
+            load(text, properties::put);
+        } catch (UsageException malformed) {
+            // The keys before the error still tell whose reader should report it.
+        }
+        return systems.stream()
+                .filter(system -> system instanceof PropertiesImport own && own.recognizes(properties.keySet()))
+                .findFirst();
+    }
+
+    /**
+     * Returns the server that a file of the system configures.
+     *
+     * @throws UsageException if it is malformed, or no node's; the message continues a sentence about the file
+     */
+    static Deployed read(Path file, String text, PropertiesImport system) {
+        ConfigurationParser.require(InputLimit.CONFIGURATION_LENGTH, text.length());
+        Map<String, String> properties = new LinkedHashMap<>();
+        load(text, (key, value) -> properties.put(NAME.matcher(key).matches() ? key : "a malformed line", value));
+        ConfigurationParser.require(InputLimit.CONFIGURATION_KEYS, properties.size());
+        List<Assignment> keys = properties.entrySet().stream()
+                .map(key -> new Section.Entry(key.getKey(), key.getValue().trim(), Syntax.KEY))
+                .map(entry -> new Assignment(entry.key(), entry.value(), entry.syntax(), entry.isResolved()))
+                .toList();
+        return new Deployed(
+                List.of(new Server(keys, Reader.SERVER, Optional.empty())),
+                List.of(DeployedContainer.UNKNOWN),
+                Optional.empty(),
+                system.voters(keys),
+                List.of(),
+                List.of(file));
+    }
+
+    /**
+     * Passes on each key and its value in order, with the repetitions that {@link Properties} would forget.
+     *
+     * @throws UsageException if the text is malformed; the message continues a sentence about the file
+     */
+    static void load(String text, BiConsumer<String, String> each) {
+        Properties forwarding = new Properties() {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public synchronized @Nullable Object put(Object key, Object value) {
+                each.accept(key.toString(), value.toString());
+                return null;
+            }
+        };
+        try {
+            forwarding.load(new StringReader(text));
+        } catch (UsageException e) {
+            throw e;
+        } catch (IllegalArgumentException | IOException e) {
+            throw new UsageException("has a malformed \\u escape; write each backslash of a value twice", e);
+        }
+    }
+}
