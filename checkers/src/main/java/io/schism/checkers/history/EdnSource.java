@@ -40,7 +40,8 @@ final class EdnSource implements OperationSource {
                     name,
                     line,
                     column,
-                    "expected an operation map such as {:process 0, :type :invoke, :f :read, :value nil}; remove any other text");
+                    "expected an operation map such as {:process 0, :type :invoke, :f :read, :value nil}; remove any other text"
+                            + Format.hintAt(nextIndex));
         }
         parser.beginOperation();
         parser.consume();
@@ -53,7 +54,7 @@ final class EdnSource implements OperationSource {
         try {
             return fields.operation(nextIndex++);
         } catch (MalformedHistoryException e) {
-            throw MalformedHistoryException.at(name, line, column, e.getMessage());
+            throw MalformedHistoryException.at(name, line, column, e.getMessage() + Format.hintAt(nextIndex - 1));
         }
     }
 

@@ -17,6 +17,10 @@ enum Format {
     /** The text format of PolySI and Plume. */
     PLUME;
 
+    /** Ends the message about a file that may be in none of these formats. */
+    static final String READABLE = "; Schism reads only Jepsen's operations (as EDN, JSON, history.txt or a log),"
+            + " Porcupine's as JSON, and the text format of PolySI and Plume";
+
     private static final int PEEK_BYTES = 4096;
 
     private static final String HINT = "; pass a history file, such as the run's history.edn or history.txt";
@@ -29,6 +33,11 @@ enum Format {
             "\\u00fd7zXZ", "compressed with xz",
             "BZh", "compressed with bzip2",
             "<", "HTML or XML");
+
+    /** Returns the end of a message about something that is no operation, and would have had this index. */
+    static String hintAt(long index) {
+        return index == 0 ? READABLE : "";
+    }
 
     /**
      * Detects the format without consuming the stream, which must be UTF-8 and support marks.
@@ -95,7 +104,7 @@ enum Format {
             fileType = "a binary file, or UTF-16 without a byte order mark (save it as UTF-8)";
         }
         if (fileType != null) {
-            throw new MalformedHistoryException(name + " is " + fileType + HINT);
+            throw new MalformedHistoryException(name + " is " + fileType + HINT + READABLE);
         }
     }
 }

@@ -66,6 +66,7 @@ final class JsonSource implements OperationSource {
         }
         TokenStreamLocation start = parser.currentLocation();
         inOperation = false;
+        long index = nextIndex;
         try {
             JsonToken token = firstToken();
             if (token == null) {
@@ -86,7 +87,8 @@ final class JsonSource implements OperationSource {
         } catch (JacksonException e) {
             return malformed(start, e);
         } catch (MalformedHistoryException e) {
-            throw MalformedHistoryException.at(name, start.getLineNr(), start.getColumnNr(), e.getMessage());
+            throw MalformedHistoryException.at(
+                    name, start.getLineNr(), start.getColumnNr(), e.getMessage() + Format.hintAt(index));
         }
     }
 
@@ -130,7 +132,8 @@ final class JsonSource implements OperationSource {
                     location.getLineNr(),
                     location.getColumnNr(),
                     (inArray && !ended ? describe(e) : "invalid JSON: this is not an operation")
-                            + "; each operation must be one JSON object, so remove any other text");
+                            + "; each operation must be one JSON object, so remove any other text"
+                            + Format.hintAt(nextIndex));
         }
         if (isUndecodable(e)) {
             throw MalformedHistoryException.at(name, location.getLineNr(), location.getColumnNr(), describe(e));

@@ -45,7 +45,11 @@ final class PlumeSource implements OperationSource {
             Matcher step = STEP.matcher(line.strip());
             if (!step.matches()) {
                 throw MalformedHistoryException.at(
-                        name, lines.number(), 1, "expected r(key,value,session,transaction) or w(…), with integers");
+                        name,
+                        lines.number(),
+                        1,
+                        "expected r(key,value,session,transaction) or w(…), with integers"
+                                + Format.hintAt(transactions.size()));
             }
             boolean write = step.group(1).equals("w");
             Object value = number(step.group(3));

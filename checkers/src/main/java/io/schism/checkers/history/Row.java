@@ -134,9 +134,14 @@ final class Row {
         Object name = (input.has(NAME) ? input : row).take(NAME);
         long call = Timestamps.integerPart(callTime);
         long end = Timestamps.integerPart(returnTime);
+        if (number == 1 && name == null && !nested && !row.has(List.of("input"))) {
+            // Other tools, too, record when something started and ended.
+            throw new IllegalArgumentException("this object has times, but is no operation" + Format.READABLE);
+        }
         if (call < 0 || name == null) {
             throw new IllegalArgumentException("row " + number + " has no " + (call < 0 ? "Call time" : "Input.Op")
-                    + "; a row needs Call, Return, Input {Op, Key, Value} and Output {Value}");
+                    + "; a row needs Call, Return, Input {Op, Key, Value} and Output {Value}"
+                    + Format.hintAt(number - 1));
         }
         if (end > 0 && end < call) {
             throw new IllegalArgumentException(

@@ -82,9 +82,9 @@ final class TextSource implements OperationSource {
             throw strayText;
         }
         if (!foundOperation && line > 0) {
-            throw new MalformedHistoryException(
-                    name
-                            + " contains no operations; expected one per line, such as {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}");
+            throw new MalformedHistoryException(name
+                    + " contains no operations; expected one per line, such as {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}"
+                    + Format.READABLE);
         }
         return null;
     }

@@ -415,7 +415,7 @@ final class HistoryChecking {
         return option.or(this::doubtAboutModel)
                 .map(hint -> invalid.reason() + "; " + hint + " (otherwise, confirm the violation with --model " + name
                         + ")")
-                .or(() -> ModelFit.shapeMismatch(requireNonNull(name), history, options.initial()))
+                .or(() -> ModelFit.misfit(requireNonNull(name), history, options.initial()))
                 .map(reason -> CheckResult.unknown(invalid.checker(), reason))
                 .orElse(invalid);
     }

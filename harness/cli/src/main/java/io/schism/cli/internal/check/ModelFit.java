@@ -1,6 +1,9 @@
 package io.schism.cli.internal.check;
 
 import io.schism.checkers.history.Operation;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +22,9 @@ final class ModelFit {
     private static final Set<String> STORES_VALUES = Stream.concat(
                     COLLECTIONS.stream(), Stream.of("register", "cas-register", "kv", "multi-register", "rw-register"))
             .collect(Collectors.toSet());
+
+    private static final Set<String> COUNTERS = Set.of("counter", "pn-counter");
+    private static final String AS_THEY_ARE = "; convert the values, or specify --model to check them as they are";
 
     private static final Set<String> READS = Set.of("read", "get", "r", "dequeue", "drain");
     private static final Set<String> WRITES = Set.of("write", "put", "w", "append", "add", "enqueue", "broadcast");
@@ -56,17 +62,86 @@ final class ModelFit {
     }
 
     /**
-     * Describes a history in which a read returns a type of value that is never written, as when responses are wrapped
-     * in a map, or null stands for a missing element. A number as text counts as a number, because {@link ValueCensus}
-     * covers it.
+     * Describes values that an inferred model cannot explain even in a system that loses or reorders updates.
      *
      * @param initial the initial value, which reads may return too
      */
-    static Optional<String> shapeMismatch(String checker, Recording history, @Nullable Object initial) {
-        if (!STORES_VALUES.contains(checker)) {
+    static Optional<String> misfit(String checker, Recording history, @Nullable Object initial) {
+        return switch (checker) {
+            case "bank" -> foreignAccounts(history);
+            case "unique-ids" -> foreignIds(history);
+            case "set", "set-full" -> shapeMismatch(checker, history, initial).or(() -> repeatedElement(history));
+            default -> shapeMismatch(checker, history, initial);
+        };
+    }
+
+    private static Optional<String> foreignAccounts(Recording history) {
+        Set<String> accounts = new HashSet<>();
+        Set<String> read = new HashSet<>();
+        history.forEach(operation -> {
+            if (operation.ofClient() && operation.value() instanceof Map<?, ?> fields) {
+                if (operation.f().equals("transfer")) {
+                    Stream.of("from", "to")
+                            .filter(fields::containsKey)
+                            .forEach(end -> accounts.add("" + fields.get(end)));
+                } else if (operation.type() == Operation.Type.OK) {
+                    fields.keySet().forEach(key -> read.add(String.valueOf(key)));
+                }
+            }
+        });
+        return Optional.of("no read has an account that a transfer names, so reads may not be balances" + AS_THEY_ARE)
+                .filter(_ -> !read.isEmpty() && Collections.disjoint(accounts, read));
+    }
+
+    private static Optional<String> foreignIds(Recording history) {
+        Set<String> signs = new TreeSet<>();
+        history.forEach(operation -> {
+            if (operation.ofClient() && operation.type() == Operation.Type.INVOKE && operation.value() != null) {
+                signs.add("generate has an argument, on which its result may depend");
+            } else if (operation.ofClient() && operation.value() instanceof Boolean) {
+                signs.add("generate returns booleans, which are no IDs");
+            }
+        });
+        return signs.stream().findFirst().map(sign -> sign + AS_THEY_ARE);
+    }
+
+    /** A list or a bag keeps an element that is added twice. */
+    private static Optional<String> repeatedElement(Recording history) {
+        Set<List<@Nullable Object>> added = new HashSet<>();
+        Set<List<@Nullable Object>> addedAgain = new HashSet<>();
+        Set<List<@Nullable Object>> readAgain = new HashSet<>();
+        history.forEach(operation -> {
+            if (operation.f().equals("add") && operation.type() == Operation.Type.INVOKE) {
+                List<@Nullable Object> element = Arrays.asList(operation.key(), operation.value());
+                if (!added.add(element)) {
+                    addedAgain.add(element);
+                }
+            } else if (!addedAgain.isEmpty()
+                    && READS.contains(operation.f())
+                    && operation.value() instanceof List<?> read) {
+                Set<@Nullable Object> seen = new HashSet<>();
+                read.stream()
+                        .filter(each -> !seen.add(each))
+                        .forEach(each -> readAgain.add(Arrays.asList(operation.key(), each)));
+            }
+        });
+        return Optional.of("an element is added twice and read twice, so the collection may be no set" + AS_THEY_ARE)
+                .filter(_ -> !Collections.disjoint(addedAgain, readAgain));
+    }
+
+    /**
+     * Describes a history in which a read returns a type of value that is never written, as when responses are wrapped
+     * in a map, or null stands for a missing element. Lists and maps must also agree in their structure. A number as text counts as a number, because {@link ValueCensus}
+     * covers it.
+     */
+    private static Optional<String> shapeMismatch(String checker, Recording history, @Nullable Object initial) {
+        if (!STORES_VALUES.contains(checker) && !COUNTERS.contains(checker)) {
             return Optional.empty();
         }
         Shapes shapes = new Shapes(COLLECTIONS.contains(checker));
+        if (COUNTERS.contains(checker)) {
+            shapes.written.add(kind(0)); // an add may have no value
+        }
         history.forEach(shapes::accept);
         if (history.profile().firstIndex("delete").isPresent() && shapes.readsEmpty && !shapes.writesEmpty) {
             return Optional.of(
@@ -75,11 +150,34 @@ final class ModelFit {
         Set<String> foreign = new TreeSet<>(shapes.read);
         foreign.removeAll(shapes.written);
         foreign.removeAll(shapes.kindsIn(initial));
-        return shapes.written.isEmpty() || foreign.isEmpty()
+        if (shapes.written.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!foreign.isEmpty()) {
+            return Optional.of(String.join(" and ", shapes.written) + " are written, but reads return "
+                    + String.join(" and ", foreign) + AS_THEY_ARE);
+        }
+        shapes.partsOf(initial).forEach(part -> structure(part).ifPresent(shapes.writtenStructures::add));
+        return shapes.writtenStructures.containsAll(shapes.readStructures)
                 ? Optional.empty()
-                : Optional.of(String.join(" and ", shapes.written) + " are written, but reads return "
-                        + String.join(" and ", foreign)
-                        + "; convert the values, or specify --model to check them as they are");
+                : Optional.of("reads return lists or maps with other parts than any that is written" + AS_THEY_ARE);
+    }
+
+    /** Returns a list or a map with types in the place of its values; empty for any other value. */
+    private static Optional<Object> structure(@Nullable Object value) {
+        return switch (value) {
+            case List<?> list ->
+                Optional.of(list.stream().map(ModelFit::outline).toList());
+            case Map<?, ?> map ->
+                Optional.of(map.entrySet().stream()
+                        .map(field -> List.of(String.valueOf(field.getKey()), outline(field.getValue())))
+                        .collect(Collectors.toSet()));
+            case null, default -> Optional.empty();
+        };
+    }
+
+    private static Object outline(@Nullable Object value) {
+        return structure(value).orElseGet(() -> value == null ? "nulls" : kind(value));
     }
 
     /** The types of the values that a history writes and reads. */
@@ -87,6 +185,8 @@ final class ModelFit {
         private final boolean collections;
         private final Set<String> written = new TreeSet<>();
         private final Set<String> read = new TreeSet<>();
+        private final Set<Object> writtenStructures = new HashSet<>();
+        private final Set<Object> readStructures = new HashSet<>();
         private boolean writesEmpty;
         private boolean readsEmpty;
 
@@ -112,13 +212,21 @@ final class ModelFit {
         private void accept(Operation.Type type, String f, @Nullable Object value) {
             if (value != null && type == Operation.Type.INVOKE && WRITES.contains(f)) {
                 written.add(kind(value));
+                structure(value).ifPresent(writtenStructures::add);
                 writesEmpty |= value.equals("");
             } else if (value != null && type == Operation.Type.OK && READS.contains(f)) {
                 // A dequeue returns one element or a batch.
                 boolean single = f.equals("dequeue") && written.contains(kind(value));
                 read.addAll(single ? Set.of(kind(value)) : kindsIn(value));
+                boolean whole = single && (!(value instanceof List<?>) || writtenStructures.contains(outline(value)));
+                (whole ? List.of(value) : partsOf(value))
+                        .forEach(part -> structure(part).ifPresent(readStructures::add));
                 readsEmpty |= value.equals("");
             }
+        }
+
+        List<?> partsOf(@Nullable Object state) {
+            return collections && state instanceof List<?> elements ? elements : Collections.singletonList(state);
         }
 
         Set<String> kindsIn(@Nullable Object state) {
