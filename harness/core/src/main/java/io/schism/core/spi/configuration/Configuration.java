@@ -48,7 +48,7 @@ public record Configuration(
     /**
      * Reads YAML, JSON, XML, properties, variables, a systemd unit or a command line.
      *
-     * @param path the name of the file, which can reveal the deployment
+     * @param path the name of the file, which can reveal the deployment, and leads to the other files of a unit
      * @param known the deployment, if the user or the logs name it
      * @throws UsageException if the text is malformed, leaves a timeout to something that it does not contain, or has
      *     members that differ. The message continues a sentence about the file, such as "refers to etcd.env".
@@ -62,9 +62,9 @@ public record Configuration(
         return new Configuration(deployment, timeouts, stated, assumed, members, Map.of(), form);
     }
 
-    /** Returns a copy that knows the file from which it was read. */
+    /** Returns a copy that knows the file from which it was read, unless another one overrides its timeouts. */
     public Configuration inFile(String file) {
-        return with(new Form(Optional.of(file), form.spelling, form.platform));
+        return with(new Form(form.file.or(() -> Optional.of(file)), form.spelling, form.platform));
     }
 
     /**

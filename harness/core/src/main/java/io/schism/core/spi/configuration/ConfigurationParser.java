@@ -10,7 +10,6 @@ import io.schism.core.spi.configuration.Section.Overrides;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,8 @@ import org.xml.sax.helpers.DefaultHandler;
 
 /**
  * Parses a configuration into {@link Section}s. It recognizes the format by the first line, also in a string that holds
- * another file. {@link DocumentParser} handles YAML and JSON, and {@link CommandParser} variables and command lines.
+ * another file. {@link DocumentParser} handles YAML and JSON, {@link UnitParser} systemd units, and
+ * {@link CommandParser} variables and command lines.
  */
 final class ConfigurationParser {
     /** Matches a key, or text with a key, that may set a timeout. */
@@ -38,7 +38,6 @@ final class ConfigurationParser {
                     + "|ratis.minimum.timeout|HardwareSpeed");
 
     static final Pattern PROPERTY = Pattern.compile("!.*|[\\w-]+\\.[\\w.-]+(?:=\\S*| +[^- ].*)|[\\w.-]+ +=.*");
-    private static final Pattern UNIT = Pattern.compile("(?m)^\\s*\\[(?:Service|Container)]\\s*$");
 
     /** A line of a Jinja or Go template that holds nothing but a statement. */
     private static final Pattern STATEMENT = Pattern.compile("\\s*\\{[{%][-+]?\\s*(\\w*)(?:(?![%}]}).)*+[%}]}\\s*");
@@ -49,8 +48,6 @@ final class ConfigurationParser {
             Pattern.compile("(?i)(?:.*\\.)?(?:env[-_]file|extraEnvVars(?:CM|Secret)|include(?:_vars)?|import|vars_files"
                     + "|valueFiles)|(?:.*\\.)?(?:env_file|extends|build|envFrom|valuesFrom)\\.(?:.*\\.)?"
                     + "(?:name|path|file|service|context)|extends|build"),
-            Overrides.VARIABLES,
-            Pattern.compile("EnvironmentFile"),
             Overrides.EVERYTHING,
             Pattern.compile("(?i)(?:etcd_|k3s_|rke2_)?config[-_]file|existingConfigmap"
                     + "|include(?:\\.path)?|(?:.*\\.)?patches\\.directory"));
@@ -66,17 +63,21 @@ final class ConfigurationParser {
     private static final int MAX_NESTING = 8;
 
     private final List<Section> sections = new ArrayList<>();
+    private final Variables variables;
     private final CommandParser commands;
     private final DocumentParser documents;
     private final String program;
     private final Optional<ReferencedFiles> files;
+    private final Optional<ReferencedFiles> beside;
     private int nesting;
     private int keys;
 
-    private ConfigurationParser(String program, Optional<ReferencedFiles> files) {
+    private ConfigurationParser(String program, Optional<ReferencedFiles> files, Optional<ReferencedFiles> beside) {
+        this.beside = beside;
         this.files = files;
         this.program = program;
-        commands = new CommandParser(this, program);
+        variables = new Variables(program);
+        commands = new CommandParser(this, variables, program, files);
         documents = new DocumentParser(this, commands, program);
     }
 
@@ -88,7 +89,13 @@ final class ConfigurationParser {
      * @throws UsageException if the text is malformed; the message continues a sentence about the file
      */
     static List<Section> parse(String text, String program, Optional<ReferencedFiles> files) {
-        ConfigurationParser parser = new ConfigurationParser(program, files);
+        return parse(text, program, files, files);
+    }
+
+    /** @param beside reads the other files of a systemd unit, even if only the timeouts matter */
+    static List<Section> parse(
+            String text, String program, Optional<ReferencedFiles> files, Optional<ReferencedFiles> beside) {
+        ConfigurationParser parser = new ConfigurationParser(program, files, beside);
         require(InputLimit.CONFIGURATION_LENGTH, text.length());
         if (text.contains("\0")) {
             throw new UsageException("has zero bytes, as UTF-16 and binary files do; save it as UTF-8");
@@ -98,10 +105,39 @@ final class ConfigurationParser {
         if (hosts.size() > 1) {
             hosts.forEach((host, part) -> parser.readHost(host, part.toString()));
         } else {
-            parser.read(PastedText.skip(text, program), top);
+            String whole = beside.map(all -> all.withDropIns(text, program)).orElse(text);
+            parser.read(PastedText.skip(whole, program), top);
         }
         parser.sections.removeAll(parser.documents.resolve(parser.sections));
+        parser.settleVariables();
         return parser.sections;
+    }
+
+    /** Decides about the variables that hold flags, once all commands are known. */
+    private void settleVariables() {
+        commands.expandLateVariables();
+        boolean hasServer = sections.stream().anyMatch(section -> section.kind == Kind.SERVER);
+        if (hasServer) {
+            files.ifPresent(all -> all.await(commands.unknownVariables()));
+        }
+        for (Section section : List.copyOf(sections)) {
+            section.remove(
+                    0, entry -> variables.isSpent(entry) || (files.isPresent() && variables.onlyFillsAFlag(entry)));
+            // Where no command shows which variables count, as in a file of variables alone, all do.
+            boolean commanded = section.kind == Kind.SERVER
+                    || commands.hasCommand(section)
+                    || (hasServer && section.kind == Kind.KEYS);
+            for (Section.Entry holder :
+                    section.entries.stream().filter(variables::holdsFlags).toList()) {
+                boolean counts = !commanded
+                        && (hasServer
+                                || files.map(all -> all.mayBeUsed(holder.key())).orElse(true));
+                if (counts ? readNested(section, holder.key(), holder.value()) : files.isEmpty()) {
+                    section.entries.replaceAll(
+                            entry -> entry.equals(holder) ? new Section.Entry(entry.key(), "", entry.syntax()) : entry);
+                }
+            }
+        }
     }
 
     /** Throws if an amount exceeds a limit. */
@@ -128,6 +164,11 @@ final class ConfigurationParser {
     /** Returns whether a key such as {@code kubelet-arg} holds the flags of another program, which must be skipped. */
     boolean carriesForeignFlags(String key) {
         return files.isPresent() && key.matches("(?!extra|" + program + ")[\\w-]+-arg\\+?");
+    }
+
+    /** Returns whether all keys matter, and not only the timeouts. */
+    boolean keepsAllKeys() {
+        return files.isPresent();
     }
 
     Section open(String name, Kind kind) {
@@ -166,26 +207,40 @@ final class ConfigurationParser {
         boolean holdsKeys = text.contains("\n")
                 || text.matches("--?[A-Za-z].*|.* --[a-z].*|\\{\\s*\".*")
                 || (CARRIER.matcher(key).matches() && text.matches("[\\w.-]+=.*"));
-        if (holdsKeys && nesting < MAX_NESTING) {
-            nesting++;
-            try {
-                int earlier = section.entries.size();
-                read(text.contains("\n") ? value : text, section);
-                syntaxIn(key).ifPresent(carried -> section.declare(earlier, carried));
-                Notation carrier = section.notations.get(key);
-                if (carrier != null && carrier.isArgument() && text.matches("[\\w.-]+=\\S*")) {
-                    // Such as -e KEY=VALUE, where each key needs the flag again.
-                    String flag = carrier.before() + key + (key.length() == 1 ? " " : "=");
-                    section.notations.put(text.replaceFirst("=.*", ""), Notation.assignment(flag));
-                }
-                text = "";
-            } catch (InputException prose) {
-                // The text stays a value, and is declined if it mentions a timeout.
+        boolean read = holdsKeys
+                && !variables.hold(key, text, syntax)
+                && readNested(section, key, text.contains("\n") ? value : text);
+        addVerbatim(section, key, read ? "" : text, syntax);
+    }
+
+    /** Adds a key whose name and value say nothing about other keys. */
+    void addVerbatim(Section section, String key, String value, Syntax syntax) {
+        count(1);
+        section.entries.add(new Section.Entry(key, value, syntax));
+    }
+
+    /** Reads the keys in a value, and returns whether that succeeded. */
+    private boolean readNested(Section section, String key, String text) {
+        if (nesting >= MAX_NESTING) {
+            return false;
+        }
+        nesting++;
+        try {
+            int earlier = section.entries.size();
+            read(text, section);
+            syntaxIn(key).ifPresent(carried -> section.declare(earlier, carried));
+            Notation carrier = section.notations.get(key);
+            if (carrier != null && carrier.isArgument() && text.matches("[\\w.-]+=\\S*")) {
+                // Such as -e KEY=VALUE, where each key needs the flag again.
+                String flag = carrier.before() + key + (key.length() == 1 ? " " : "=");
+                section.notations.put(text.replaceFirst("=.*", ""), Notation.assignment(flag));
             }
+            return true;
+        } catch (InputException prose) {
+            return false; // The text stays a value, and is declined if it mentions a timeout.
+        } finally {
             nesting--;
         }
-        count(1);
-        section.entries.add(new Section.Entry(key, text, syntax));
     }
 
     /** Reads what one of several hosts has printed. It is a member even if that is nothing. */
@@ -213,7 +268,7 @@ final class ConfigurationParser {
             readXml(text, section);
         } else if (YamlText.canStartWith(first)) {
             documents.read(text, section);
-        } else if (UNIT.matcher(text).find()) {
+        } else if (UnitText.isIn(text)) {
             readUnits(text, section);
         } else {
             Inventory.ofIni(text, program).ifPresentOrElse(documents::readHosts, () -> {
@@ -255,59 +310,12 @@ final class ConfigurationParser {
     /** Reads systemd units, each with the drop-ins that {@code systemctl cat} prints after it. */
     private void readUnits(String text, Section section) {
         runsOn(Platform.SYSTEMD);
-        String joined = text.replaceAll("(?m)^[ \\t]*[#;].*\\n", "").replaceAll("\\\\[ \\t]*\\n", " ");
-        for (String unit : joined.split("(?m)^\\s*\\[Unit]", -1)) {
-            readUnit(unit, open(section.name, Kind.KEYS));
+        List<UnitText> units = UnitText.split(text, program + ".service");
+        if (files.isPresent() && nesting == 0 && units.stream().noneMatch(UnitText::whole)) {
+            throw new UsageException("is a drop-in, or another part of a unit without its first ExecStart=;"
+                    + " pass the whole unit, or the output of systemctl cat");
         }
-    }
-
-    private void readUnit(String text, Section section) {
-        List<String> command = List.of();
-        Map<String, String> variables = new LinkedHashMap<>(); // the last assignment wins
-        List<String> loaded = new ArrayList<>(); // these win against those of the unit
-        boolean service = false; // systemd ignores these keys in other parts of a unit
-        for (String line : text.lines().toList()) {
-            service = line.strip().startsWith("[") ? UNIT.matcher(line).matches() : service;
-            String[] sides = (service ? line : "").split("=", 2);
-            String value = sides.length == 2 ? sides[1].strip() : "";
-            switch (sides[0].strip()) {
-                case "Environment" -> {
-                    if (value.isEmpty()) {
-                        variables.clear();
-                    }
-                    ShellWords.words(value).forEach(word -> variables.put(word.replaceFirst("=.*", ""), word));
-                }
-                case "EnvironmentFile" -> {
-                    String file = value.replaceFirst("^-", "").replaceAll("%[pN]", program);
-                    files.flatMap(all -> all.read(file))
-                            .ifPresentOrElse(
-                                    content -> loaded.addAll(assignments(content)),
-                                    () -> add(section, "EnvironmentFile", file, Syntax.KEY));
-                }
-                case "Image" -> section.image = value;
-                case "ExecStart", "Exec" -> command = ShellWords.words(value.replaceFirst("^[-@+!:]+", ""));
-                default -> {}
-            }
-        }
-        loaded.forEach(word -> variables.put(word.replaceFirst("(?s)=.*", ""), word));
-        commands.after("Environment=", () -> commands.readArguments(List.copyOf(variables.values()), section));
-        commands.run(command, section);
-        if (files.isEmpty() && (!section.entries.isEmpty() || !command.isEmpty())) {
-            // A drop-in amends a unit, and a program that embeds or wraps the system has a configuration of its own.
-            section.refer(
-                    command.isEmpty()
-                            ? "the unit that it amends, which systemctl cat prints"
-                            : "the configuration of " + command.get(0),
-                    Overrides.NOTHING);
-        }
-    }
-
-    /** Returns the assignments in an {@code EnvironmentFile}, whose values may have spaces without quotes. */
-    private static List<String> assignments(String text) {
-        return ShellWords.commands(text.replaceAll("(?m)^[ \\t]*;.*", "")).stream()
-                .map(words -> String.join(" ", words))
-                .filter(line -> line.matches("(?s)\\w+=.*"))
-                .toList();
+        units.forEach(unit -> new UnitParser(this, commands, beside, unit, open(section.name, Kind.KEYS)).read());
     }
 
     private void readProperties(String text, Section section) {

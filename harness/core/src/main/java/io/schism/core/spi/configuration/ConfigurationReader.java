@@ -38,6 +38,7 @@ final class ConfigurationReader {
     private final Optional<ServerKeys> serverKeys;
     private final Map<DeploymentProfile, List<Entry>> samples = new HashMap<>();
     private final Map<Entry, Boolean> timeoutEntries = new HashMap<>();
+    private final Optional<ReferencedFiles> beside;
 
     /** @param files present if all keys matter, and not only the timeouts */
     ConfigurationReader(
@@ -54,8 +55,9 @@ final class ConfigurationReader {
         serverKeys = Stream.of(ServerKeys.values())
                 .filter(keys -> sample(plain).stream().anyMatch(entry -> keys.identifies(entry.key())))
                 .findFirst();
+        beside = files.or(() -> ReferencedFiles.ofUnit(path, text));
         try {
-            sections = ConfigurationParser.parse(text, program, files);
+            sections = ConfigurationParser.parse(text, program, files, beside);
         } catch (InputException e) {
             throw files.isPresent() ? e : incomplete(String.valueOf(e.getMessage()));
         }
@@ -144,7 +146,7 @@ final class ConfigurationReader {
                 .findFirst()
                 .orElse(members.getFirst());
         return new Configuration.Form(
-                Optional.empty(),
+                beside.flatMap(ReferencedFiles::overridingTimeouts),
                 TimeoutSpelling.of(
                         member,
                         keys,

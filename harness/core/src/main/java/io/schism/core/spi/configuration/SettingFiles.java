@@ -22,9 +22,13 @@ public final class SettingFiles {
 
     private final SequencedMap<Path, String> texts = new LinkedHashMap<>();
 
-    /** Reads at least one file. A key that several have is attributed to the first with its value. */
+    /** Whether later files override the first, as the drop-ins and the variables of a systemd unit do. */
+    private final boolean amended;
+
+    /** Reads at least one file. A key that several have is attributed to the first with its value; for a unit, the last. */
     public SettingFiles(Collection<Path> files) {
         files.forEach(file -> texts.put(file, TextFiles.read(file).replaceAll("(?m)(^|[ \\t])#.*|^;.*", "")));
+        amended = UnitText.isIn(texts.firstEntry().getValue());
     }
 
     /** Returns the origin of the setting that a key leads to. See {@link SettingOrigin} for the other parameters. */
@@ -48,13 +52,15 @@ public final class SettingFiles {
                                 : separator.orElse("=").replace(":", ": ") + key.value());
         };
         Path file = mention.map(Mention::file).orElse(texts.firstEntry().getKey());
-        return new SettingOrigin(
-                id, part, otherwise, Secrets.maskMessage(spelling), String.valueOf(file.getFileName()));
+        // The name of a drop-in alone would not tell where it is.
+        Path shown =
+                file.subpath(Math.max(0, file.getNameCount() - (DropIns.isOne(file) ? 2 : 1)), file.getNameCount());
+        return new SettingOrigin(id, part, otherwise, Secrets.maskMessage(spelling), shown.toString());
     }
 
     private Optional<Mention> find(String regex) {
         Pattern pattern = Pattern.compile(regex);
-        for (Map.Entry<Path, String> text : texts.entrySet()) {
+        for (Map.Entry<Path, String> text : (amended ? texts.reversed() : texts).entrySet()) {
             Optional<MatchResult> match =
                     pattern.matcher(text.getValue()).results().findFirst();
             if (match.isPresent()) {
