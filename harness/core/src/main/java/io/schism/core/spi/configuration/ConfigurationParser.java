@@ -78,7 +78,7 @@ final class ConfigurationParser {
         this.program = program;
         variables = new Variables(program);
         commands = new CommandParser(this, variables, program, files);
-        documents = new DocumentParser(this, commands, program);
+        documents = new DocumentParser(this, commands, program, files.isPresent());
     }
 
     /**
@@ -108,7 +108,7 @@ final class ConfigurationParser {
             String whole = beside.map(all -> all.withDropIns(text, program)).orElse(text);
             parser.read(PastedText.skip(whole, program), top);
         }
-        parser.sections.removeAll(parser.documents.resolve(parser.sections));
+        parser.documents.resolve(parser.sections);
         parser.settleVariables();
         return parser.sections;
     }
@@ -255,7 +255,7 @@ final class ConfigurationParser {
         host.kind = sections.size() == earlier ? Kind.HOST : Kind.KEYS;
     }
 
-    private void read(String template, Section section) {
+    void read(String template, Section section) {
         int earlier = sections.size();
         List<String> statements = new ArrayList<>();
         String text = withoutStatements(template, statements);

@@ -1,6 +1,9 @@
 package io.schism.core.spi.configuration;
 
+import static io.schism.core.spi.configuration.Section.entriesOf;
+
 import io.schism.api.spi.system.ConfigurationImport.Reader;
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
@@ -9,35 +12,27 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.configuration.Section.Entry;
 import io.schism.core.spi.configuration.Section.Kind;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Finds the members among the sections of a configuration, and checks that nothing else decides their timeouts. */
+/** Finds the timeouts of the members in a configuration, and checks that nothing else decides them. */
 final class ConfigurationReader {
     private static final Pattern PRE_VOTE = Pattern.compile("(?i).*pre[-_]?vote");
-
-    /** Keys that only a member has, and not its clients. */
-    private static final Pattern MEMBER_KEY = Pattern.compile(
-            "(?i:(?:etcd_)?(?:listen|initial.advertise).peer.urls)|ETCD_ELECTION_TIMEOUT|ETCD_HEARTBEAT_INTERVAL");
 
     private final String path;
     private final TimeoutModel system;
     private final Optional<DeploymentProfile> known;
     private final DeploymentProfile plain;
     private final String program;
+    private final boolean allKeys;
     private final List<Section> sections;
-    private final Optional<ServerKeys> serverKeys;
-    private final Map<DeploymentProfile, List<Entry>> samples = new HashMap<>();
-    private final Map<Entry, Boolean> timeoutEntries = new HashMap<>();
+    private final KnownKeys keys;
     private final Optional<ReferencedFiles> beside;
 
     /** @param files present if all keys matter, and not only the timeouts */
@@ -50,11 +45,10 @@ final class ConfigurationReader {
         this.path = path;
         this.system = system;
         this.known = known;
+        allKeys = files.isPresent();
         plain = system.deployments().get(0);
         program = program(system);
-        serverKeys = Stream.of(ServerKeys.values())
-                .filter(keys -> sample(plain).stream().anyMatch(entry -> keys.identifies(entry.key())))
-                .findFirst();
+        keys = new KnownKeys(system, program);
         beside = files.or(() -> ReferencedFiles.ofUnit(path, text));
         try {
             sections = ConfigurationParser.parse(text, program, files, beside);
@@ -70,16 +64,17 @@ final class ConfigurationReader {
 
     Configuration read() {
         List<Section> members = members();
+        Clusters.requireOne(members, false);
         List<DeploymentProfile> named = namedDeployments();
         DeploymentProfile deployment = deployment(named, members);
         DeploymentProfile spelling = ownerOfKeys(members, deployment);
-        boolean stated = entries(members).anyMatch(entry -> isTimeout(entry, spelling));
+        boolean stated = entriesOf(members).anyMatch(entry -> KnownKeys.isTimeout(entry, spelling));
         boolean ofProduct = isOfProduct(named);
-        boolean ofServer = members.stream().anyMatch(this::isOfServer)
+        boolean ofServer = members.stream().anyMatch(keys::isOfServer)
                 || ((known.isPresent() || deployment.isNamedIn(path))
-                        && serverKeys.stream()
-                                .anyMatch(
-                                        keys -> entries(members).map(Entry::key).anyMatch(keys::fits)));
+                        && keys.ofServer().stream()
+                                .anyMatch(own ->
+                                        entriesOf(members).map(Entry::key).anyMatch(own::fits)));
         // The values of a chart need not name the system.
         boolean ofChart = known.isPresent()
                 && sections.stream().anyMatch(section -> section.kind == Kind.KEYS && section.replicas > 0);
@@ -89,7 +84,7 @@ final class ConfigurationReader {
                         && !ofProduct
                         && (ofChart
                                 || (deployment.isNamedIn(path)
-                                        && entries(members).findAny().isPresent())));
+                                        && entriesOf(members).findAny().isPresent())));
         if (!stated
                 && !unknownDefaults
                 && !ofProduct
@@ -110,8 +105,8 @@ final class ConfigurationReader {
                     .collect(Collectors.joining("; ")));
         }
         Map<String, String> otherKeys = new LinkedHashMap<>();
-        entries(members)
-                .filter(entry -> !isTimeout(entry, spelling) && !listsMembers(entry, deployment))
+        entriesOf(members)
+                .filter(entry -> !KnownKeys.isTimeout(entry, spelling) && !Clusters.listsMembers(entry, deployment))
                 .filter(entry -> !entry.value().isEmpty()
                         && !PRE_VOTE.matcher(entry.key()).matches())
                 .forEach(entry -> otherKeys.put(entry.key(), entry.value()));
@@ -120,15 +115,20 @@ final class ConfigurationReader {
                 settings.keySet().iterator().next(),
                 stated,
                 unknownDefaults && !members.stream().allMatch(member -> setsAll(member, spelling, any -> true)),
-                size(members, deployment),
+                Clusters.size(members, deployment),
                 otherKeys,
                 form(members, spelling));
     }
 
+    /** See {@link MemberFinder#members}. */
+    List<Section> members() {
+        return new MemberFinder(path, sections, keys, allKeys).members();
+    }
+
     /** Returns the deployment whose keys the members use. */
     private DeploymentProfile ownerOfKeys(List<Section> members, DeploymentProfile deployment) {
-        return entries(members).anyMatch(entry -> isTimeout(entry, deployment))
-                        || entries(members).noneMatch(entry -> isTimeout(entry, plain))
+        return entriesOf(members).anyMatch(entry -> KnownKeys.isTimeout(entry, deployment))
+                        || entriesOf(members).noneMatch(entry -> KnownKeys.isTimeout(entry, plain))
                 ? deployment
                 : plain;
     }
@@ -139,7 +139,7 @@ final class ConfigurationReader {
         return form(members, ownerOfKeys(members, deployment(members)));
     }
 
-    private Configuration.Form form(List<Section> members, DeploymentProfile keys) {
+    private Configuration.Form form(List<Section> members, DeploymentProfile spelling) {
         // The top of a script or a ConfigMap passes its values on to a server, whose keys are those in force.
         Section member = members.stream()
                 .filter(each -> each.kind == Kind.SERVER)
@@ -149,10 +149,12 @@ final class ConfigurationReader {
                 beside.flatMap(ReferencedFiles::overridingTimeouts),
                 TimeoutSpelling.of(
                         member,
-                        keys,
+                        spelling,
                         program,
-                        entry -> isTimeout(entry, keys),
-                        key -> serverKeys.filter(own -> own.identifies(key)).isPresent()),
+                        entry -> KnownKeys.isTimeout(entry, spelling),
+                        key -> keys.ofServer()
+                                .filter(own -> own.identifies(key))
+                                .isPresent()),
                 sections.getFirst().platform);
     }
 
@@ -162,24 +164,42 @@ final class ConfigurationReader {
                 .flatMap(each -> each.markers().stream())
                 .filter(marker -> !marker.contains("/"))
                 .anyMatch(marker ->
-                        entries(sections).anyMatch(entry -> (entry.key() + ": " + entry.value()).contains(marker)));
+                        entriesOf(sections).anyMatch(entry -> (entry.key() + ": " + entry.value()).contains(marker)));
     }
 
     /** Returns what reads the keys of the members; empty if nothing shows that they are of this system. */
     Optional<Reader> audience(List<Section> members) {
-        if (members.stream().noneMatch(member -> member.kind == Kind.SERVER) && isOfProduct(namedDeployments())) {
+        if (members.stream().noneMatch(member -> isStartedDirectly(member) || isOwnFile(member))
+                && isOfProduct(namedDeployments())) {
             return Optional.of(Reader.PRODUCT);
         }
         if (members.stream()
-                .anyMatch(member -> isOfServer(member) && !member.ofChart && !hasInstallerVariables(member))) {
+                .anyMatch(
+                        member -> keys.isOfServer(member) && !member.ofChart && !keys.hasInstallerVariables(member))) {
             return Optional.of(Reader.SERVER);
         }
         return Optional.of(Reader.INSTALLER)
-                .filter(any -> entries(members).anyMatch(this::isTimeout)
+                .filter(any -> entriesOf(members).anyMatch(keys::isTimeout)
                         || members.stream()
                                 .anyMatch(member -> member.kind == Kind.VALUES
-                                        || member.kind == Kind.SERVER
-                                        || hasInstallerVariables(member)));
+                                        || keys.isOfServer(member)
+                                        || (member.ofChart && keys.hasKeyInCamelCase(member))
+                                        || keys.hasInstallerVariables(member)));
+    }
+
+    private static boolean isStartedDirectly(Section section) {
+        return section.kind == Kind.SERVER && !section.ofChart;
+    }
+
+    /** No product and no installer has a server's addresses under the server's own keys. */
+    private static boolean isOwnFile(Section section) {
+        return section.kind == Kind.KEYS
+                && ServerKeys.keys(section, Syntax.KEY).anyMatch(key -> key.matches("listen-\\w+-urls"));
+    }
+
+    /** Returns whether the text is the values of some chart. */
+    boolean hasValues() {
+        return sections.stream().anyMatch(section -> section.ofChart);
     }
 
     /** Returns the deployment whose defaults apply to the members. */
@@ -191,7 +211,7 @@ final class ConfigurationReader {
     private String describe(List<Section> members, Timeouts timeouts, boolean ofProduct) {
         boolean unset = members.stream()
                 .allMatch(member -> hasUnknownDefaults(member, ofProduct)
-                        && member.entries.stream().noneMatch(this::isTimeout));
+                        && member.entries.stream().noneMatch(keys::isTimeout));
         return members.stream()
                         .map(member -> member.value("name")
                                 .or(() -> member.value("ETCD_NAME"))
@@ -202,61 +222,13 @@ final class ConfigurationReader {
                 + ": " + (unset ? "not set" : system.describe(timeouts));
     }
 
-    /** Returns the servers and whatever else sets a timeout, or else the sections that could. Never empty. */
-    List<Section> members() {
-        List<Section> servers =
-                sections.stream().filter(section -> section.kind == Kind.SERVER).toList();
-        Set<Entry> inherited = entries(servers).collect(Collectors.toSet());
-        List<Section> evident = sections.stream()
-                .filter(section -> section.kind == Kind.HOST || isMember(section, servers, inherited))
-                .toList();
-        List<Section> found = sections.stream()
-                .filter(section -> evident.contains(section)
-                        || (servers.isEmpty() && evident.stream().anyMatch(section::isSiblingOf)))
-                .toList();
-        List<Section> values =
-                sections.stream().filter(section -> section.kind == Kind.VALUES).toList();
-        if (found.stream().anyMatch(section -> section.kind != Kind.OTHER) || (!found.isEmpty() && values.isEmpty())) {
-            return found;
-        }
-        if (!values.isEmpty()) {
-            return values;
-        }
-        Section whole = new Section(path, Kind.KEYS);
-        sections.forEach(whole::include);
-        return List.of(whole);
-    }
-
-    private boolean isMember(Section section, List<Section> servers, Set<Entry> inherited) {
-        if (servers.isEmpty() || section.kind == Kind.SERVER) {
-            return isOfServer(section) || mentionsTimeout(section.entries);
-        }
-        // A server inherits the variables of the script or the container that starts it.
-        List<Entry> own = section.entries.stream()
-                .filter(entry -> !inherited.contains(entry))
-                .toList();
-        return section.kind == Kind.OTHER
-                ? own.stream().anyMatch(entry -> MEMBER_KEY.matcher(entry.key()).matches())
-                : mentionsTimeout(own);
-    }
-
-    /** Returns whether an entry sets a timeout, or is one of this system that may. */
-    private boolean mentionsTimeout(List<Entry> entries) {
-        return entries.stream()
-                .anyMatch(entry -> isTimeout(entry)
-                        || (isUnknownTimeout(entry)
-                                && (entry.key() + entry.value())
-                                        .toLowerCase(Locale.ROOT)
-                                        .contains(program)));
-    }
-
     /** Returns the deployments that the path or the keys name. A server that is started directly has plain defaults. */
     private List<DeploymentProfile> namedDeployments() {
-        boolean direct = sections.stream().anyMatch(section -> section.kind == Kind.SERVER);
+        boolean direct = sections.stream().anyMatch(ConfigurationReader::isStartedDirectly);
         return system.deployments().stream()
                 .filter(each -> !direct || each.defaults().equals(plain.defaults()))
                 .filter(each -> each.isNamedIn(path)
-                        || entries(sections).anyMatch(entry -> each.isNamedIn(entry.key() + ": " + entry.value())))
+                        || entriesOf(sections).anyMatch(entry -> each.isNamedIn(entry.key() + ": " + entry.value())))
                 .toList();
     }
 
@@ -266,7 +238,7 @@ final class ConfigurationReader {
             return known.get();
         }
         List<DeploymentProfile> set = named.stream()
-                .filter(each -> entries(members).anyMatch(entry -> isTimeout(entry, each)))
+                .filter(each -> entriesOf(members).anyMatch(entry -> KnownKeys.isTimeout(entry, each)))
                 .toList();
         List<DeploymentProfile> candidates = set.isEmpty() ? named : set;
         if (candidates.stream()
@@ -284,22 +256,22 @@ final class ConfigurationReader {
     void requireInForce(Section member, List<Section> members, boolean embedded) {
         Section top = sections.get(0);
         if (member.kind == Kind.VALUES
-                && mentionsTimeout(member.entries)
-                && isOfServer(top)
-                && !mentionsTimeout(top.entries)) {
+                && keys.mentionsTimeout(member.entries)
+                && keys.isOfServer(top)
+                && !keys.mentionsTimeout(top.entries)) {
             throw new UsageException("has a timeout under " + member.name + ":, which " + system.displayName()
                     + " ignores there; move it to the top level, or pass the timeouts that are in force");
         }
         // The top of a script or a ConfigMap passes its values on to servers.
         List<Section> receivers = member.kind == Kind.KEYS ? members : List.of(member);
         for (Entry entry :
-                member.entries.stream().filter(this::isTimeout).distinct().toList()) {
+                member.entries.stream().filter(keys::isTimeout).distinct().toList()) {
             Optional<String> correction = correction(entry, member, embedded);
             if (correction.isPresent()
                     && receivers.stream()
                             .noneMatch(receiver -> receiver.entries.stream()
                                     .anyMatch(other -> other.value().equals(entry.value())
-                                            && isTimeout(other)
+                                            && keys.isTimeout(other)
                                             && correction(other, receiver, embedded)
                                                     .isEmpty()))) {
                 throw new UsageException("has " + entry.key() + ", which " + system.displayName()
@@ -310,17 +282,22 @@ final class ConfigurationReader {
     }
 
     private Optional<String> correction(Entry timeout, Section member, boolean embedded) {
-        return serverKeys.flatMap(keys -> keys.correction(timeout, member, embedded));
+        return keys.ofServer().flatMap(own -> own.correction(timeout, member, embedded));
+    }
+
+    /** Returns what can change any member from the top level, as Compose's includes and kubeadm's patches do. */
+    List<Section.Reference> patches(List<Section> members) {
+        return sections.getFirst().references.stream()
+                .filter(reference -> reference.overrides() == Section.Overrides.EVERYTHING)
+                .filter(reference -> members.stream().noneMatch(member -> member.references.contains(reference)))
+                .toList();
     }
 
     /** Throws if something that the file does not contain, or that tune does not understand, could set a timeout. */
     private void requireComplete(Section member, DeploymentProfile spelling) {
         boolean setsAll = setsAll(member, spelling, any -> true);
-        // Compose's includes and kubeadm's patches are at the top level, and can replace any member.
         List<Section.Reference> references = new ArrayList<>(member.references);
-        sections.get(0).references.stream()
-                .filter(reference -> reference.overrides() == Section.Overrides.EVERYTHING)
-                .forEach(references::add);
+        references.addAll(patches(List.of(member)));
         references.forEach(reference -> reference.rejectDatastore(system));
         for (Section.Reference reference : references) {
             boolean harmless = switch (reference.overrides()) {
@@ -333,10 +310,10 @@ final class ConfigurationReader {
             }
         }
         for (Entry entry : member.entries) {
-            if (isTimeout(entry, spelling) && !entry.isResolved()) {
+            if (KnownKeys.isTimeout(entry, spelling) && !entry.isResolved()) {
                 throw incomplete("leaves " + entry.key() + " to " + entry.value());
             }
-            if (!setsAll && isUnknownTimeout(entry)) {
+            if (!setsAll && keys.isUnknownTimeout(entry)) {
                 throw incomplete("has a timeout in " + entry.key() + " that tune cannot interpret for "
                         + system.displayName() + " (see --system)");
             }
@@ -358,7 +335,7 @@ final class ConfigurationReader {
 
     private Optional<Timeouts> timeouts(Section member, DeploymentProfile spelling) {
         List<Entry> entries = member.entries.stream()
-                .filter(entry -> entry.isResolved() && isTimeout(entry, spelling))
+                .filter(entry -> entry.isResolved() && KnownKeys.isTimeout(entry, spelling))
                 .toList();
         long names = member.entries.stream()
                 .filter(entry -> entry.key().equals("ETCD_NAME")
@@ -388,58 +365,16 @@ final class ConfigurationReader {
 
     /** Returns whether some entries of a member set as many timeouts as its deployment has. */
     private boolean setsAll(Section member, DeploymentProfile spelling, Predicate<Entry> counted) {
-        long keys = sample(spelling).stream()
-                .filter(entry -> isTimeout(entry, spelling))
+        long timeouts = keys.sample(spelling).stream()
+                .filter(entry -> KnownKeys.isTimeout(entry, spelling))
                 .count();
         return member.entries.stream()
-                        .filter(counted.and(Entry::isResolved).and(entry -> isTimeout(entry, spelling)))
+                        .filter(counted.and(Entry::isResolved).and(entry -> KnownKeys.isTimeout(entry, spelling)))
                         .map(entry ->
                                 entry.key().toLowerCase(Locale.ROOT).replaceAll("[-_]|.*" + program + "[-_.]", ""))
                         .distinct()
                         .count()
-                >= keys;
-    }
-
-    /** Returns the entries of the configuration that a deployment suggests. */
-    private List<Entry> sample(DeploymentProfile deployment) {
-        return samples.computeIfAbsent(
-                deployment,
-                any -> entries(ConfigurationParser.parse(
-                                deployment.configuration(deployment.defaults()), program, Optional.empty()))
-                        .toList());
-    }
-
-    private boolean isTimeout(Entry entry) {
-        return timeoutEntries.computeIfAbsent(
-                entry, any -> system.deployments().stream().anyMatch(each -> isTimeout(entry, each)));
-    }
-
-    private static boolean isTimeout(Entry entry, DeploymentProfile deployment) {
-        try {
-            return deployment.parse(Map.of(entry.key(), entry.value())).isPresent();
-        } catch (InputException malformedValue) {
-            return true;
-        }
-    }
-
-    /** A system with a sleeping timer has no key for its heartbeat, so such a key is the embedding product's. */
-    private boolean isUnknownTimeout(Entry entry) {
-        return !isTimeout(entry)
-                && system.settingFor(entry.key()).isEmpty()
-                && ConfigurationParser.TIMEOUT
-                        .matcher(entry.key() + " " + entry.value())
-                        .results()
-                        .anyMatch(found -> system.timer() == TimeoutModel.Timer.TICKING
-                                || !found.group().matches("(?i)heartbeat.*"));
-    }
-
-    private boolean isOfServer(Section section) {
-        return section.kind == Kind.SERVER
-                || (section.kind != Kind.VALUES
-                        && section.entries.stream()
-                                .anyMatch(entry -> serverKeys
-                                        .filter(keys -> keys.identifies(entry.key()))
-                                        .isPresent()));
+                >= timeouts;
     }
 
     /** Returns whether an installer, a chart or an unknown image comes between a member and its server. */
@@ -447,44 +382,8 @@ final class ConfigurationReader {
         return switch (member.kind) {
             case SERVER -> false;
             case HOST -> true;
-            case VALUES, OTHER -> !ofProduct || hasInstallerVariables(member);
-            case KEYS -> hasInstallerVariables(member);
+            case VALUES, OTHER -> !ofProduct || keys.hasInstallerVariables(member);
+            case KEYS -> keys.hasInstallerVariables(member);
         };
-    }
-
-    private boolean hasInstallerVariables(Section section) {
-        return section.entries.stream().anyMatch(entry -> entry.key().matches("(?:.*\\.)?" + program + "_.*"));
-    }
-
-    /** Returns the length of the longest list of members, or else the number of servers. */
-    static Optional<Integer> size(List<Section> members, DeploymentProfile deployment) {
-        return entries(members)
-                .filter(entry -> listsMembers(entry, deployment))
-                // A variable in the place of a whole item can stand for any number of members.
-                .filter(entry -> Stream.of(entry.value().split(",", -1))
-                        .allMatch(item -> item.contains("=")
-                                || !Section.PLACEHOLDER.matcher(item).find()))
-                .map(entry -> Stream.of(entry.value().split(",", -1))
-                        .map(member -> member.replaceFirst("(?s)=.*", "").strip())
-                        .filter(name -> !name.isEmpty())
-                        .distinct()
-                        .toList())
-                .filter(names -> !names.isEmpty()
-                        && names.stream().allMatch(name -> name.matches("(?:[\\w.:-]++|\\$\\{\\w+})++")))
-                .map(List::size)
-                .max(Integer::compare)
-                .or(() -> Optional.of(members.stream()
-                                .mapToInt(member -> member.replicas)
-                                .sum())
-                        .filter(servers -> servers > 1));
-    }
-
-    private static boolean listsMembers(Entry entry, DeploymentProfile deployment) {
-        return entry.key().matches("(?i)(?:etcd_)?initial[-_]cluster|.*\\.journal\\.addresses")
-                || entry.key().contains(deployment.id().replace('-', '.') + ".nodes.");
-    }
-
-    private static Stream<Entry> entries(List<Section> sections) {
-        return sections.stream().flatMap(section -> section.entries.stream());
     }
 }

@@ -1,45 +1,48 @@
 package io.schism.core.spi.configuration;
 
 import static io.schism.base.spi.input.YamlText.text;
+import static io.schism.core.spi.configuration.Documents.at;
+import static io.schism.core.spi.configuration.Documents.hasKey;
+import static io.schism.core.spi.configuration.Documents.items;
+import static io.schism.core.spi.configuration.Documents.join;
+import static io.schism.core.spi.configuration.Documents.lastKey;
+import static io.schism.core.spi.configuration.Documents.words;
 
-import io.schism.api.spi.storage.ComposeVolumes;
-import io.schism.api.spi.storage.Medium;
-import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
-import io.schism.base.InputException;
-import io.schism.base.spi.input.YamlText;
-import io.schism.base.spi.json.Json;
-import io.schism.base.spi.json.JsonStreams;
 import io.schism.checkers.UsageException;
+import io.schism.core.spi.configuration.Section.Count;
+import io.schism.core.spi.configuration.Section.Entry;
 import io.schism.core.spi.configuration.Section.Kind;
-import io.schism.core.spi.configuration.Section.Overrides;
+import io.schism.core.spi.configuration.Section.Owner;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.tools.jackson.core.JacksonException;
-import shaded.schism.tools.jackson.core.JsonParser;
-import shaded.schism.tools.jackson.core.exc.StreamConstraintsException;
 
 /**
  * Parses YAML and JSON: a server's own file, Compose files, Kubernetes objects, and the values of charts and
- * installers. Not thread-safe.
+ * installers. The place of a mapping decides what it is. {@link ContainerParser} reads containers. Not thread-safe.
  */
 final class DocumentParser {
 
     /** The keys that describe no running server. Compose's {@code x-} keys count where an alias uses them. */
-    private static final Pattern SKIPPED = Pattern.compile(
-            "x-.*|PreviousSpec|metadata|status|initContainers|\\w+Probe|lifecycle|healthcheck|depends_on|labels|networks");
+    private static final Pattern SKIPPED =
+            Pattern.compile("x-.*|PreviousSpec|metadata|status|depends_on|labels|networks");
 
-    private static final List<String> COMMAND = List.of("entrypoint", "command", "args");
-    private static final Set<String> PROCESS = Set.of("image", "entrypoint", "command", "extends", "build");
+    /** The keys by which a mapping elsewhere than in a pod or a Compose file looks like a container. */
+    private static final String PROCESS = "image|entrypoint|command|extends|build";
+
+    /** The keys that a service in Compose's first format has, and the values of a chart have not. */
+    private static final String SERVICE = "environment|container_name|entrypoint|extends|build|env_file";
+
+    private static final String REPLICAS = "replicaCount|replicas|size|clusterSize";
 
     /** The keys of {@code docker inspect} for a container or a service, and their names in a Compose file. */
     private static final Map<String, String> INSPECTED = Map.of(
@@ -48,39 +51,143 @@ final class DocumentParser {
             "Command", "entrypoint",
             "Cmd", "command",
             "Args", "command",
-            "Env", "environment");
+            "Env", "environment",
+            "Healthcheck", "healthcheck");
 
     private final ConfigurationParser parser;
     private final CommandParser commands;
+    private final ContainerParser containers;
+    private final ConfigMaps configMaps = new ConfigMaps();
+    private final KeyOwners owners;
     private final String program;
 
-    /** The ConfigMaps by name, and the files in them by key. */
-    private final Map<String, List<Section>> provided = new HashMap<>();
+    /** The names of the objects that have a template for pods. */
+    private final Set<String> templates = new HashSet<>();
 
-    /** Returns the mounts of a container in the Compose file or the pod that is being read. */
-    private Function<Map<?, ?>, Optional<Mounts>> volumes = _ -> Optional.empty();
+    /** Whether all keys matter, and not only the timeouts. */
+    private final boolean allKeys;
+
+    /** The innermost object with a kind that is being read. */
+    private Map<?, ?> object = Map.of();
 
     /** Whether the text that is being read is JSON. */
     private boolean json;
 
-    DocumentParser(ConfigurationParser parser, CommandParser commands, String program) {
+    DocumentParser(ConfigurationParser parser, CommandParser commands, String program, boolean allKeys) {
         this.parser = parser;
         this.commands = commands;
         this.program = program;
+        this.allKeys = allKeys;
+        owners = new KeyOwners(program);
+        containers = new ContainerParser(parser, commands, configMaps, program);
     }
 
     void read(String text, Section section) {
         boolean outer = json;
-        json = isJson(text);
+        Map<?, ?> enclosing = object;
+        json = Documents.isJson(text);
+        object = Map.of();
         try {
-            readDocuments(load(text), section);
+            readDocuments(Documents.load(text), section);
         } finally {
             json = outer;
+            object = enclosing;
         }
     }
 
-    private static boolean isJson(String text) {
-        return text.matches("(?s)[\\s\\[]*+\\{\\s*+\".*");
+    /** Makes a section of each host that runs the system. */
+    void readHosts(Inventory inventory) {
+        inventory
+                .clusters(program)
+                .forEach((group, hosts) -> hosts.forEach((name, variables) -> {
+                    Section host = parser.open(name, Kind.HOST);
+                    host.replicas = Inventory.count(name);
+                    host.owner = new Owner(group, Count.LISTED, true);
+                    walkMembers("", variables, host);
+                }));
+    }
+
+    /** Adds the keys of the ConfigMaps in the same file to the sections that use them. */
+    void resolve(List<Section> sections) {
+        for (Section section : List.copyOf(sections)) {
+            containers.includeMountedFiles(section);
+            for (Section.Reference reference : List.copyOf(section.references)) {
+                // The values of a chart can name a ConfigMap that they also define.
+                if (section.kind == Kind.VALUES || section.ofChart) {
+                    configMaps.data("ConfigMap", "", reference.target()).ifPresent(data -> {
+                        section.resolve(reference);
+                        data.forEach((key, value) -> parser.add(section, key, value, Syntax.VARIABLE));
+                    });
+                }
+            }
+        }
+        // Beside a server, a ConfigMap that it does not use is another program's.
+        if (sections.stream().noneMatch(section -> section.kind == Kind.SERVER)) {
+            configMaps.unused().forEach(this::readConfigMap);
+        }
+    }
+
+    private void readConfigMap(Map<?, ?> configMap) {
+        Section variables = parser.open(ConfigMaps.name(configMap), Kind.KEYS);
+        variables.owner = new Owner(DeclaredContainer.nameOf(configMap), Count.UNKNOWN, false);
+        ConfigMaps.data(configMap).forEach((key, text) -> {
+            if (text.strip().contains("\n")) {
+                parser.add(parser.open(key, Kind.KEYS), key, text, Syntax.KEY);
+            } else {
+                parser.add(variables, key, text, Syntax.VARIABLE, notationOf(text));
+            }
+        });
+    }
+
+    private void readDocuments(List<Object> documents, Section section) {
+        documents.forEach(configMaps::collect);
+        Documents.mappings(documents)
+                .filter(each -> !at(each, "spec", "template").isEmpty())
+                .map(DeclaredContainer::nameOf)
+                .forEach(templates::add);
+        for (int i = 0; i < documents.size(); i++) {
+            Optional<Inventory> inventory = Inventory.ofYaml(documents.get(i));
+            if (inventory.isPresent()) {
+                readHosts(inventory.get());
+                continue;
+            }
+            // Objects with a kind complement each other, whereas other documents are one member's file each.
+            boolean separate = i > 0 && text(documents.get(i), "kind").isEmpty();
+            Section target = separate ? parser.open("document " + (i + 1), Kind.KEYS) : section;
+            if (documents.get(i) instanceof Map<?, ?> map && isServersOwnFile(map)) {
+                map.forEach((key, value) -> walkOwn(String.valueOf(key), value, target));
+            } else if (documents.get(i) instanceof Map<?, ?> map && !holdsValues(target) && areValues(map)) {
+                readValues("", map);
+            } else {
+                walk("", documents.get(i), target);
+            }
+        }
+    }
+
+    private boolean isServersOwnFile(Map<?, ?> map) {
+        return allKeys
+                && map.keySet().stream()
+                        .map(String::valueOf)
+                        .anyMatch(key -> key.contains("-") && ServerKeys.ETCD.identifies(key));
+    }
+
+    /** Returns whether a document is the values of a chart. Users write only those that differ from its defaults. */
+    private boolean areValues(Map<?, ?> map) {
+        if (hasKey(map, "kind|services|containers|Config|Image|op")) {
+            return false;
+        }
+        return hasKey(map, "replicaCount")
+                || (map.containsKey("image") && !isContainer(map))
+                || (allKeys
+                        && !hasKey(map, SERVICE + "|command|" + program + "[-_].*")
+                        && (hasKey(map, "extra(?:Args|Flags|Env\\w*)")
+                                || map.keySet().stream()
+                                        .anyMatch(key -> ServerKeys.ETCD.identifiesInCamelCase(String.valueOf(key)))));
+    }
+
+    /** Returns whether a whole document is an excerpt with one container. */
+    private static boolean isContainer(Map<?, ?> map) {
+        return hasKey(map, "name|" + SERVICE) || !words(map.get("command")).isEmpty();
     }
 
     private Notation notationOf(Object value) {
@@ -95,148 +202,110 @@ final class DocumentParser {
         commands.after(items && !json ? "- " : "", reading);
     }
 
-    private void readDocuments(List<Object> documents, Section section) {
-        for (int i = 0; i < documents.size(); i++) {
-            Optional<Inventory> inventory = Inventory.ofYaml(documents.get(i));
-            if (inventory.isPresent()) {
-                readHosts(inventory.get());
-                continue;
-            }
-            // Objects with a kind complement each other, whereas other documents are one member's file each.
-            boolean separate = i > 0 && text(documents.get(i), "kind").isEmpty();
-            walk("", documents.get(i), separate ? parser.open("document " + (i + 1), Kind.KEYS) : section, 1);
+    private void walk(String path, @Nullable Object node, Section section) {
+        String key = lastKey(path);
+        if (allKeys && isOfAnotherProgram(path, section)) {
+            flatten(path, node, section);
+            return;
         }
-    }
-
-    /** Makes a section of each host that runs the system. */
-    void readHosts(Inventory inventory) {
-        inventory.members(program).forEach((name, variables) -> {
-            Section host = parser.open(name, Kind.HOST);
-            host.replicas = Inventory.count(name);
-            walkMembers("", variables, host, 1);
-        });
-    }
-
-    /** Replaces the references to ConfigMaps of the same file with their keys, and returns those ConfigMaps. */
-    List<Section> resolve(List<Section> sections) {
-        List<Section> used = new ArrayList<>();
-        for (Section section : sections) {
-            for (Section.Reference reference : List.copyOf(section.references)) {
-                List<Section> targets = provided.getOrDefault(reference.target().replaceFirst(".*/", ""), List.of());
-                if (targets.size() == 1 && !targets.contains(section)) {
-                    section.resolve(reference);
-                    if (reference.overrides() == Overrides.EVERYTHING) {
-                        section.remove(0, any -> true);
-                    }
-                    parser.count(targets.get(0).entries.size());
-                    section.include(targets.get(0));
-                    used.addAll(targets);
-                }
-            }
-        }
-        return used;
-    }
-
-    private static List<Object> load(String text) {
-        try {
-            if (!isJson(text)) {
-                return YamlText.load(text);
-            }
-            // YAML forbids the tabs that JSON allows.
-            List<Object> documents = new ArrayList<>();
-            try (JsonParser values = JsonStreams.parser(text)) {
-                while (values.nextToken() != null) {
-                    documents.add(Json.plainMapper().readValue(values, Object.class));
-                }
-            }
-            return documents;
-        } catch (InputException e) {
-            throw new UsageException("cannot be parsed (" + e.getMessage() + ")", e);
-        } catch (StreamConstraintsException e) {
-            throw new UsageException("cannot be parsed (" + e.getOriginalMessage() + ")", e);
-        } catch (JacksonException e) {
-            throw new UsageException(
-                    "is not valid JSON in line " + e.getLocation().getLineNr(), e);
-        }
-    }
-
-    private void walk(String path, @Nullable Object node, Section section, int replicas) {
         int earlier = section.entries.size();
         if (node instanceof Map<?, ?> map) {
-            platformOf(map).ifPresent(parser::runsOn);
-            var outer = volumes;
-            volumes = volumesOf(map).orElse(outer);
+            Map<?, ?> enclosing = object;
+            object = map.get("kind") instanceof String ? map : object;
             try {
-                walkMap(path, map, section, replicas);
+                walkMap(path, map, section);
             } finally {
-                volumes = outer;
+                object = enclosing;
             }
         } else if (node instanceof List<?> list && isCarrier(path) && areScalars(list)) {
-            parser.add(section, lastKey(path), "", Syntax.KEY); // the key can reveal the deployment
-            asItems(
-                    true,
-                    () -> commands.readFlags(
-                            parser.carriesForeignFlags(lastKey(path)) ? List.of() : words(list), section));
+            parser.add(section, key, "", Syntax.KEY); // the key can reveal the deployment
+            asItems(true, () -> commands.readFlags(passedOn(key, words(list)), section));
         } else if (node instanceof List<?> list
                 && areScalars(list)
                 && list.stream().anyMatch(item -> item.toString().matches("--[\\w.-]+"))) {
             asItems(true, () -> commands.run(words(list), section)); // the value of a flag is the next item
+        } else if (node instanceof List<?> list && key.matches("(?i)" + program + "_?clusters")) {
+            items(list).forEach(cluster -> readValues(path, cluster));
         } else if (node instanceof List<?> list) {
-            if (lastKey(path).matches("nodes|etcdClusters")) {
-                requireAlike(lastKey(path), list);
+            if (key.equals("nodes")) {
+                requireAlike(list);
             }
-            list.forEach(item -> walk(path, item, section, replicas));
+            list.forEach(item -> walk(path, item, section));
+        } else if (node instanceof String line && isCarrier(path) && line.matches("[\\w-]+: .*\\n")) {
+            read(line, section); // a file of one line
+        } else if (allKeys && holdsValues(section) && "".equals(node)) {
+            // A chart takes an empty value for none.
         } else if (node != null) {
-            parser.add(section, isCarrier(path) ? lastKey(path) : path, node.toString(), Syntax.KEY, notationOf(node));
+            parser.add(section, isCarrier(path) ? key : path, node.toString(), Syntax.KEY, notationOf(node));
         } else if (ConfigurationParser.TIMEOUT.matcher(path).find()) {
             parser.add(section, path, "$" + path, Syntax.KEY); // Compose takes it from the shell
         }
-        ConfigurationParser.syntaxIn(lastKey(path)).ifPresent(syntax -> section.declare(earlier, syntax));
-    }
-
-    private static boolean isCompose(Map<?, ?> object) {
-        // RKE's file, which lists nodes, has services of another kind.
-        return object.get("services") instanceof Map && !object.containsKey("nodes");
-    }
-
-    private static Optional<Platform> platformOf(Map<?, ?> object) {
-        if (isCompose(object)) {
-            return Optional.of(Platform.COMPOSE);
+        ConfigurationParser.syntaxIn(key).ifPresent(syntax -> section.declare(earlier, syntax));
+        if (allKeys && isProse(path, node) && section.entries.size() > earlier + 1) {
+            section.remove(earlier, Entry::flag); // those of a command that an installer runs
         }
-        if (object.get("Config") instanceof Map<?, ?> container && container.containsKey("Image")) {
-            return Optional.of(Platform.DOCKER);
+    }
+
+    private boolean isProse(String path, @Nullable Object node) {
+        return (node instanceof String || (node instanceof List<?> list && areScalars(list)))
+                && !path.isEmpty()
+                && !isCarrier(path)
+                && !owners.namesProgram(path)
+                && !String.valueOf(node).matches("(?s)(?:.*\\W)?" + program + "(?:-arg|:).*");
+    }
+
+    /** Gives a placeholder to each variable that Compose takes from the shell. */
+    private List<String> passedOn(String carrier, List<String> words) {
+        return allKeys && carrier.equals("environment")
+                ? words.stream()
+                        .map(word -> word.matches("\\w+") ? word + "=$" + word : word)
+                        .toList()
+                : words;
+    }
+
+    /** Returns whether all keys of a section are meant for the system's chart or installer. */
+    private static boolean holdsValues(Section section) {
+        return section.kind == Kind.VALUES || (section.ofChart && section.exclusive);
+    }
+
+    private boolean isOfAnotherProgram(String path, Section section) {
+        return owners.carriesForAnother(path, holdsValues(section) ? "" : text(object, "kind"))
+                || (holdsValues(section) && !owners.staysWithServer(KeyOwners.parent(path)));
+    }
+
+    /** Adds a key of the server's own file, in which no key means anything to the parser. */
+    private void walkOwn(String key, @Nullable Object value, Section section) {
+        if (key.endsWith("-options") || !(isCarrier(key) || value instanceof Map || value instanceof List)) {
+            walk(key, value, section);
+        } else {
+            flatten(key, value, section);
         }
-        return Optional.of(Platform.KUBERNETES).filter(_ -> object.get("containers") instanceof List);
     }
 
-    /** Returns what reads the mounts of the containers in a Compose file or a Kubernetes object. */
-    private static Optional<Function<Map<?, ?>, Optional<Mounts>>> volumesOf(Map<?, ?> object) {
-        if (isCompose(object) && object.get("services") instanceof Map<?, ?> services) {
-            ComposeVolumes compose = new ComposeVolumes(object, _ -> false);
-            return Optional.of(
-                    service -> services.containsValue(service) ? Optional.of(compose.of(service)) : Optional.empty());
+    /** Adds the scalars of a tree under their paths, so that none is taken for a flag or a variable. */
+    private void flatten(String path, @Nullable Object node, Section section) {
+        if (node instanceof Map<?, ?> map && map.get("name") instanceof String name && hasKey(map, "value(?:From)?")) {
+            flatten(qualified(path, name), Objects.toString(map.get("value"), ConfigMaps.UNKNOWN), section);
+        } else if (node instanceof Map<?, ?> map) {
+            map.forEach((key, value) -> flatten(qualified(path, String.valueOf(key)), value, section));
+        } else if (node instanceof List<?> list) {
+            list.forEach(item -> flatten(path, item, section));
+        } else if (node != null && !isCarrier(path) && node.toString().matches("[^\\s{-]\\S*")) {
+            parser.add(section, path, node.toString(), Syntax.KEY); // it can name a file or a datastore
+        } else if (node != null && !node.equals("")) {
+            parser.count(1);
+            section.entries.add(new Entry(path, node.toString(), Syntax.KEY));
         }
-        return PodVolumes.of(object).map(pod -> pod::mounts);
     }
 
-    /** Returns the container of a service or a pod. One without an image is only a patch for another. */
-    private DeployedContainer container(Map<?, ?> map) {
-        return volumes.apply(map)
-                .filter(_ -> map.get("image") instanceof String || map.containsKey("build"))
-                .map(mounts -> mounts.otherwise() == Medium.POD_CONTAINER
-                        ? new DeployedContainer(
-                                mounts, words(map.get("command")), words(map.get("args")), text(map, "workingDir"))
-                        : new DeployedContainer(
-                                mounts,
-                                words(map.get("entrypoint")),
-                                words(map.get("command")),
-                                text(map, "working_dir")))
-                .orElse(DeployedContainer.UNKNOWN);
+    /** A property in a carrier, such as {@code raft.server.rpc.timeout.min}, says itself whose it is. */
+    private static String qualified(String path, String key) {
+        return isCarrier(path) && key.contains(".") ? key : join(path, key);
     }
 
-    /** Throws if only some entries of an installer's list of machines or clusters override a timeout. */
-    private static void requireAlike(String key, List<?> list) {
-        List<Boolean> overrides = list.stream()
+    /** Throws if only some of an installer's machines override a timeout. */
+    private static void requireAlike(List<?> nodes) {
+        List<Boolean> overrides = nodes.stream()
                 .filter(item -> !text(item, "role").equals("worker")
                         && !text(item, "controlPlane").equals("false"))
                 .map(item -> ConfigurationParser.TIMEOUT
@@ -246,8 +315,8 @@ final class DocumentParser {
         // kubeadm gives the ClusterConfiguration of the first machine to those that join it.
         if (overrides.contains(true)
                 && overrides.contains(false)
-                && !(overrides.get(0) && String.valueOf(list.get(0)).contains("kind: ClusterConfiguration"))) {
-            throw new UsageException("sets a timeout for only some of its " + key);
+                && !(overrides.get(0) && String.valueOf(nodes.get(0)).contains("kind: ClusterConfiguration"))) {
+            throw new UsageException("sets a timeout for only some of its nodes; give all the same setting");
         }
     }
 
@@ -255,151 +324,214 @@ final class DocumentParser {
         return list.stream().allMatch(item -> item instanceof String || item instanceof Number);
     }
 
-    private void walkMap(String path, Map<?, ?> map, Section section, int replicas) {
+    private void walkMap(String path, Map<?, ?> map, Section section) {
         String key = lastKey(path);
         if (map.keySet().stream().anyMatch(Map.class::isInstance)) {
             parser.add(section, path, "{{ … }}", Syntax.KEY);
-        } else if (map.get("name") instanceof String name
-                && (map.containsKey("value") || map.containsKey("valueFrom"))) {
-            parser.add(
-                    section,
-                    name,
-                    Objects.toString(map.get("value"), valueFrom(map)),
-                    Syntax.KEY,
-                    Notation.NAME_AND_VALUE);
+        } else if (map.get("name") instanceof String name && hasKey(map, "value(?:From)?")) {
+            String value = Objects.toString(map.get("value"), map.containsKey("value") ? "" : ConfigMaps.UNKNOWN);
+            parser.add(section, name, value, Syntax.KEY, Notation.NAME_AND_VALUE);
         } else if (map.containsKey("op") && map.get("path") instanceof String target) { // a JSON patch
-            walk(target.replaceFirst("^/", "").replace('/', '.'), map.get("value"), section, replicas);
-        } else if ("ConfigMap".equals(map.get("kind")) && map.get("data") instanceof Map<?, ?> data) {
-            readConfigMap(text(map.get("metadata"), "name"), data);
+            walk("", nested(target, map.get("value")), section);
+        } else if (ConfigMaps.isOne(map) || runsNoServer(map)) {
+            // A ConfigMap is read where it is used.
+        } else if (holdsValues(section)) {
+            walkValues(path, map, section);
         } else if (map.get("Config") instanceof Map<?, ?> container && container.containsKey("Image")) {
-            readInspected(text(map, "Name").replaceFirst("^/", ""), container, replicas);
+            parser.runsOn(Platform.DOCKER);
+            readInspected(text(map, "Name").replaceFirst("^/", ""), container);
         } else if (map.containsKey("Image") && (map.containsKey("Cmd") || key.equals("ContainerSpec"))) {
-            readInspected("", map, replicas);
+            readInspected("", map);
+        } else if (map.get("containers") instanceof List<?> list) {
+            parser.runsOn(Platform.KUBERNETES);
+            items(list).forEach(each -> readContainer(DeclaredContainer.inPod(each, map, object, configMaps)));
+            if (!allKeys) {
+                walkMembers(path, without(map, "containers"), section); // its volumes can reveal the deployment
+            }
+        } else if (isCompose(map)) {
+            parser.runsOn(Platform.COMPOSE);
+            requireResolved(map);
+            at(map, "services")
+                    .forEach((name, service) ->
+                            readContainer(DeclaredContainer.inCompose(String.valueOf(name), at(service), map)));
+            walkMembers(path, without(map, "services|configs"), section);
+        } else if (owners.isOwnKind(text(map, "kind"))) {
+            readValues(path, without(map, "apiVersion|kind|metadata|status"));
+        } else if ((key.equals(program) && !hasKey(map, SERVICE)) || (isRelease(path) && areValues(map))) {
+            readValues(path, map);
         } else if (key.equals(program)
-                || (path.isEmpty() && map.containsKey("replicaCount"))
                 || path.matches("services\\.[^.]+|(?:.*\\.)?hosts\\.[^.]+")
-                || map.keySet().stream().anyMatch(each -> PROCESS.contains(String.valueOf(each)))) {
-            readProcess(map.get("name") instanceof String name ? name : key, path.isEmpty(), map, replicas);
-        } else if (!String.valueOf(map.get("kind")).endsWith("Job")) {
-            walkMembers(isCarrier(path) ? "" : path, map, section, count(map.get("replicas"), replicas));
+                || (hasKey(map, PROCESS) && !map.containsKey("kind") && (!path.isEmpty() || isContainer(map)))) {
+            readContainer(DeclaredContainer.alone(map.get("name") instanceof String name ? name : key, map));
+        } else {
+            walkMembers(isCarrier(path) ? "" : path, map, section);
         }
     }
 
-    private void walkMembers(String path, Map<?, ?> map, Section section, int replicas) {
+    /** Returns whether a path leads to the values of a chart in an object that installs it. */
+    private boolean isRelease(String path) {
+        return lastKey(path).startsWith("values") && owners.staysWithServer(path);
+    }
+
+    /** Returns whether an object is a job, a chart's hook, or made from a template in the same file. */
+    private boolean runsNoServer(Map<?, ?> map) {
+        return text(map, "kind").endsWith("Job")
+                || DeclaredContainer.controllerOf(map)
+                        .filter(templates::contains)
+                        .isPresent()
+                || (text(map, "kind").equals("Pod")
+                        && at(map, "metadata", "annotations").containsKey("helm.sh/hook"));
+    }
+
+    /** Returns the document that a JSON patch adds to an empty one. */
+    private static @Nullable Object nested(String pointer, @Nullable Object value) {
+        Object node = value;
+        for (String key : List.of(pointer.split("/", -1)).reversed()) {
+            if (node != null && key.matches("-|\\d+")) {
+                node = List.of(node);
+            } else if (node != null && !key.isEmpty()) {
+                node = Map.of(key, node);
+            }
+        }
+        return node;
+    }
+
+    /** Throws if a Compose file may take servers or their keys from elsewhere. */
+    private void requireResolved(Map<?, ?> file) {
+        boolean extending = at(file, "services").values().stream()
+                .map(Documents::at)
+                .anyMatch(service -> service.containsKey("extends")
+                        && (!service.containsKey("image") || containers.isOwnImage(text(service, "image"))));
+        if (allKeys && (extending || file.containsKey("include"))) {
+            throw new UsageException("has " + (extending ? "extends" : "include")
+                    + ", which only Compose resolves; pass what docker compose config prints");
+        }
+    }
+
+    private static boolean isCompose(Map<?, ?> map) {
+        // The services of an installer's file have no image, or stand beside its nodes.
+        return map.get("services") instanceof Map<?, ?> services
+                && !map.containsKey("nodes")
+                && services.values().stream().noneMatch(service -> hasKey(at(service), "extra_(?:args|env|binds)"));
+    }
+
+    private void walkMembers(String path, Map<?, ?> map, Section section) {
         map.forEach((key, value) -> {
-            if (!SKIPPED.matcher(String.valueOf(key)).matches()) {
-                walk(path.isEmpty() ? String.valueOf(key) : path + "." + key, value, section, replicas);
+            String name = String.valueOf(key);
+            if (Lifecycle.KEYS.matcher(name).matches()) {
+                if (holdsValues(section)) {
+                    Lifecycle.of(name, value).forEach(section.notRun::add);
+                }
+            } else if (!SKIPPED.matcher(name).matches() || (allKeys && holdsValues(section))) {
+                walk(join(path, key), value, section);
             }
         });
     }
 
-    private void readInspected(String name, Map<?, ?> container, int replicas) {
+    private void readInspected(String name, Map<?, ?> container) {
         Map<String, Object> service = new HashMap<>();
         INSPECTED.forEach((inspected, key) ->
                 Optional.ofNullable(container.get(inspected)).ifPresent(value -> service.put(key, value)));
-        readProcess(name.isEmpty() ? "a container" : name, false, service, replicas);
+        readContainer(DeclaredContainer.alone(name.isEmpty() ? "a container" : name, service));
     }
 
-    private void readConfigMap(String name, Map<?, ?> data) {
-        Section variables = provide(name);
-        data.forEach((key, value) -> {
-            String text = String.valueOf(value);
-            parser.add(
-                    text.strip().contains("\n") ? provide(String.valueOf(key)) : variables,
-                    String.valueOf(key),
-                    text,
-                    Syntax.VARIABLE,
-                    notationOf(text));
-        });
-    }
-
-    private Section provide(String name) {
-        Section section = parser.open(name, Kind.KEYS);
-        provided.computeIfAbsent(name, any -> new ArrayList<>()).add(section);
-        return section;
-    }
-
-    /** Returns a value from a ConfigMap that came earlier in the file, or else a placeholder. */
-    private String valueFrom(Map<?, ?> variable) {
-        Object source = variable.get("valueFrom") instanceof Map<?, ?> from ? from.get("configMapKeyRef") : null;
-        return provided.getOrDefault(text(source, "name"), List.of()).stream()
-                .flatMap(configMap -> configMap.value(text(source, "key")).stream())
-                .findFirst()
-                .orElse("$(valueFrom)");
-    }
-
-    /** Reads a container, a Compose service, or the values of a chart. */
-    private void readProcess(String name, boolean topLevel, Map<?, ?> map, int replicas) {
-        Object image = map.get("image");
-        boolean chart = !(image instanceof String) && !map.containsKey("extends") && !map.containsKey("build");
-        String repository = image instanceof String text ? text : text(image, "repository");
-        boolean ownImage = repository.matches("(?i)(?:.*[/${-])?" + program + "(?:_image.*|-a\\w+64)?(?:[:@].*)?");
-        Section section = parser.open(name.isEmpty() ? "the top level" : name, topLevel ? Kind.KEYS : Kind.OTHER);
-        section.image = image instanceof String text ? text : chartImage(image);
-        section.container = container(map);
-        section.replicas = count(map.get("replicaCount"), count(map.get("replicas"), replicas));
-        if (map.get("deploy") instanceof Map<?, ?> deploy) {
-            section.replicas = count(deploy.get("replicas"), section.replicas);
-        }
-
-        Map<Object, Object> others = new LinkedHashMap<>(map);
-        others.keySet().removeAll(COMMAND);
-        others.keySet().removeAll(List.of("name", "image", "replicas", "replicaCount"));
-        walkMembers("", others, section, 1);
-        // Some images read a mounted configuration file by default, without a flag that names it.
-        Pattern.compile("/opt/\\w+/" + program + "/conf\\b")
-                .matcher(map.get("volumes") + " " + map.get("volumeMounts"))
-                .results()
-                .forEach(mount -> section.refer("a file that is mounted in " + mount.group(), Overrides.EVERYTHING));
-
-        List<String> command =
-                COMMAND.stream().flatMap(key -> words(map.get(key)).stream()).toList();
-        section.launch = repository.isEmpty() ? "" : repository + command;
-        boolean listed = COMMAND.stream().anyMatch(key -> map.get(key) instanceof List);
-        boolean own = ownImage || name.matches(program + "[-_]?\\d*");
-        if (own && Boolean.FALSE.equals(map.get("enabled"))) {
-            section.refer("another cluster, because " + name + " is not enabled", Overrides.EVERYTHING);
-        }
-        if (own && (command.isEmpty() || command.get(0).matches("(?s)[-$].*"))) {
-            // The chart that includes another one can have its own defaults for it.
-            section.kind = chart && !(topLevel && ownImage) ? Kind.VALUES : Kind.SERVER;
-            section.ofChart = chart && topLevel;
-            asItems(listed, () -> commands.readFlags(command, section));
-        } else {
-            if (own && command.getLast().matches("\\S*\\.sh")) {
-                section.kind = Kind.SERVER;
+    private void readContainer(DeclaredContainer container) {
+        Map<?, ?> enclosing = object;
+        object = Map.of();
+        try {
+            Section section = containers.open(container);
+            Map<Object, Object> others = containers.otherKeys(container, allKeys);
+            if (allKeys && others.get("environment") instanceof Map<?, ?> variables) {
+                Map<Object, Object> named = new LinkedHashMap<>();
+                variables.forEach((name, value) -> named.put(name, value == null ? "$" + name : value));
+                others.put("environment", named);
             }
-            asItems(listed, () -> commands.run(command, section));
+            walkMembers("", others, section);
+            asItems(containers.hasListedCommand(container), () -> containers.start(container, section));
+        } finally {
+            object = enclosing;
         }
     }
 
-    /** Returns the image in the values of a chart; empty if they leave a part of it to the chart. */
-    private static String chartImage(@Nullable Object image) {
+    /** Reads the values of a chart, or the part of an installer's file or an operator's object that is the system's. */
+    private void readValues(String path, Map<?, ?> map) {
+        boolean ofChart = !owners.namesProgram(lastKey(path)) && !owners.isOwnKind(text(object, "kind"));
+        boolean ownImage = containers.isOwnImage(repository(map.get("image")));
+        String name = lastKey(path).equals(program) ? program : ofChart ? "the top level" : path;
+        // The chart that includes another one can have its own defaults for it.
+        Section section = parser.open(name, !ofChart ? Kind.VALUES : ownImage ? Kind.SERVER : Kind.KEYS);
+        section.ofChart = ofChart;
+        section.exclusive = ownImage || Documents.mappings(map).noneMatch(each -> each.get(program) instanceof Map);
+        section.replicas = ofChart ? 1 : 0;
+        String enclosing = DeclaredContainer.nameOf(object);
+        boolean listed = lastKey(path).matches("(?i).*clusters");
+        section.owner = listed
+                ? new Owner((enclosing + " " + text(map, "name")).strip(), Count.UNKNOWN, true)
+                : new Owner(enclosing.isEmpty() ? path : enclosing, Count.UNKNOWN, !enclosing.isEmpty());
+        if (!ofChart && Boolean.FALSE.equals(map.get("enabled"))) {
+            section.referToDatastore(name);
+        }
+        walkValues("", without(map, listed ? "name" : "name|enabled"), section);
+    }
+
+    private void walkValues(String path, Map<?, ?> map, Section section) {
+        if (!owners.staysWithServer(path) || isCarrier(path)) {
+            walkMembers(isCarrier(path) ? "" : path, map, section);
+            return;
+        }
+        Map<Object, Object> others = new LinkedHashMap<>(map);
+        for (Map.Entry<?, ?> each : map.entrySet()) {
+            String key = String.valueOf(each.getKey());
+            Optional<Integer> count = each.getValue() instanceof List<?> members
+                    ? Optional.of(members.size()).filter(_ -> key.matches("(?i)(?:" + program + ")?members"))
+                    : DeclaredContainer.number(each.getValue()).filter(_ -> key.matches(REPLICAS));
+            if (count.isPresent()) {
+                section.replicas = count.get();
+                section.owner = new Owner(section.owner.name(), Count.STATED, true);
+                others.remove(each.getKey());
+            }
+        }
+        takeImage(others, section);
+        List<String> command = new ArrayList<>(words(others.remove("command")));
+        if (!command.isEmpty()) {
+            command.addAll(words(others.remove("args")));
+        }
+        walkMembers(path, others, section);
+        if (!command.isEmpty()) {
+            Lifecycle.start(command, program).ifPresent(section.notRun::add);
+            asItems(true, () -> containers.readCommand(command, section));
+        }
+    }
+
+    /** Moves the image out of the values, if they name all of it. Its tag alone stays, and is the version. */
+    private void takeImage(Map<Object, Object> values, Section section) {
+        Object image = values.get("image");
         String registry = text(image, "registry");
-        return text(image, "repository").isEmpty() || text(image, "tag").isEmpty()
-                ? ""
-                : (registry.isEmpty() ? "" : registry + "/") + text(image, "repository") + ":" + text(image, "tag");
+        String repository = values.containsKey("imageRepository")
+                ? text(values, "imageRepository") + "/" + program
+                : (registry.isEmpty() || repository(image).isEmpty() ? "" : registry + "/") + repository(image);
+        String tag = text(image, "tag") + text(values, "imageTag");
+        if (image instanceof String whole && tag.isEmpty()) {
+            section.image = whole;
+            values.remove("image");
+        } else if (!repository.isEmpty() && !tag.isEmpty()) {
+            section.image = repository + ":" + tag;
+            values.keySet().removeAll(List.of("imageRepository", "imageTag"));
+            values.put("image", without(at(image), "registry|repository|tag|pull\\w+"));
+        }
     }
 
-    private static List<String> words(@Nullable Object command) {
-        if (command instanceof List<?> list) {
-            return list.stream()
-                    .map(String::valueOf)
-                    .flatMap(word -> (word.matches("--\\S+ .*") ? ShellWords.words(word) : List.of(word)).stream())
-                    .toList();
-        }
-        return command instanceof String line ? ShellWords.words(line) : List.of();
+    private static String repository(@Nullable Object image) {
+        return image instanceof String whole ? whole : text(image, "repository");
+    }
+
+    private static Map<Object, Object> without(Map<?, ?> map, String keys) {
+        Map<Object, Object> rest = new LinkedHashMap<>(map);
+        rest.keySet().removeIf(key -> String.valueOf(key).matches(keys));
+        return rest;
     }
 
     private static boolean isCarrier(String path) {
         return ConfigurationParser.CARRIER.matcher(lastKey(path)).matches();
-    }
-
-    private static String lastKey(String path) {
-        return path.substring(path.lastIndexOf('.') + 1);
-    }
-
-    private static int count(@Nullable Object node, int fallback) {
-        return node instanceof Integer number ? number : fallback;
     }
 }

@@ -132,6 +132,7 @@ public final class FromFile {
         List<String> taken = new ArrayList<>();
         Map<String, List<String>> dropped = new LinkedHashMap<>();
         TestSpec cluster = from.cluster(found, taken, dropped);
+        dropped.putAll(found.deployed.account().byReason(Fate.DROPPED));
         from.report("took", Map.of("", taken));
         from.report("settings", Map.of("", from.settingsAsWritten(found)));
         from.report("dropped", dropped);
@@ -234,13 +235,22 @@ public final class FromFile {
 
     /** Returns the test with the system, the size, the image and the environment, and notes what it took and dropped. */
     private TestSpec cluster(Found found, List<String> taken, Map<String, List<String>> dropped) {
-        Optional<Integer> size = found.deployed.size().filter(members -> members > 1 && !test.has(TestKey.NODES));
+        Optional<Integer> size = found.deployed.size();
         TestSpec resolved = test.without(TestKey.FROM)
                 .with(TestKey.SYSTEM, found.system.name())
                 .withDefault(TestKey.KEEP_SETTINGS, true)
-                .withOptional(TestKey.NODES, size);
-        size.ifPresent(members -> taken.add(members + " members"));
+                .withOptional(TestKey.NODES, test.find(TestKey.NODES).or(() -> size));
+        Optional<String> members = size.map(count -> count == 1 ? "1 member" : count + " members");
+        if (resolved.find(TestKey.NODES).equals(size)) {
+            members.ifPresentOrElse(
+                    taken::add,
+                    () -> progress.accept(file.getFileName()
+                            + ": does not show how many members there are; --nodes overrides the default"));
+        } else {
+            members.ifPresent(count -> dropped.put("--nodes overrides it", List.of(count)));
+        }
         if (found.reader() instanceof ConfigurationImport) {
+            found.deployed.version().ifPresent(version -> accountForVersion(version, taken, dropped));
             Optional<String> image = found.deployed.image();
             Optional<String> obstacle = image.flatMap(any -> obstacleToImage());
             if (test.has(TestKey.IMAGE)
@@ -263,6 +273,19 @@ public final class FromFile {
             }
         }
         return resolved;
+    }
+
+    /** Throws unless the user has chosen what to test, since the local binary may be any version. */
+    private void accountForVersion(String version, List<String> taken, Map<String, List<String>> dropped) {
+        if (!test.has(TestKey.BINARY) && !test.has(TestKey.IMAGE)) {
+            throw new UsageException(file + " names version " + version + ", but no whole image; add --binary "
+                    + version + ", or select another with --binary or --image");
+        }
+        if (test.find(TestKey.BINARY).equals(Optional.of(version))) {
+            taken.add("version " + version);
+        } else {
+            dropped.put(obstacleToImage().orElseThrow(), List.of("version " + version));
+        }
     }
 
     private Resolved resolve() {
@@ -293,6 +316,7 @@ public final class FromFile {
         KeyAccount account = new KeyAccount();
         taken.forEach(subject -> account.note(Fate.TAKEN, subject, ""));
         dropped.forEach((reason, subjects) -> subjects.forEach(subject -> account.note(Fate.DROPPED, subject, reason)));
+        account.addAll(found.deployed.account());
         account.addAll(imported.account());
         found.deployed.unread().forEach(name -> account.note(Fate.DROPPED, name, "not in the file or beside it"));
         found.deployed.servers().stream()

@@ -3,8 +3,10 @@ package io.schism.core.spi.configuration;
 import io.schism.base.spi.text.InputLimit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +23,9 @@ final class Inventory {
     private static final Set<String> GROUP_KEYS = Set.of("hosts", "vars", "children");
     private static final Pattern HEADER = Pattern.compile("\\[([\\w.-]+)(?::(vars|children))?]\\s*(?:[#;].*)?");
     private static final Pattern RANGE = Pattern.compile("\\[(\\d{1,4}):(\\d{1,4})]");
+
+    /** The groups that are named after the program, but whose hosts are no members, or not yet. */
+    private static final String OTHER_ROLE = "(?i).*(?:client|prox|backup|gateway).*|(?:new|add|broken)[-_].*";
 
     private static final class Group {
         final Set<String> hosts = new LinkedHashSet<>();
@@ -78,14 +83,30 @@ final class Inventory {
         return Optional.of(inventory).filter(found -> !found.hosts.isEmpty());
     }
 
-    /** Returns the variables by host, for the groups that are named after the program, or else for all hosts. */
-    Map<String, Map<Object, Object>> members(String program) {
-        Set<String> members = new LinkedHashSet<>();
+    /**
+     * Returns the variables by host, for each group that is named after the program, or else for all hosts. Of groups
+     * that share a host, only the one with the program's own name or the largest counts.
+     */
+    Map<String, Map<String, Map<Object, Object>>> clusters(String program) {
+        Map<String, Map<String, Map<Object, Object>>> clusters = new LinkedHashMap<>();
+        Set<String> seen = new HashSet<>();
         groups.keySet().stream()
-                .filter(name -> groups.containsKey(program) ? name.equals(program) : name.contains(program))
-                .forEach(name -> members.addAll(hostsOf(name)));
+                .filter(name -> name.contains(program) && !name.matches(OTHER_ROLE))
+                .sorted(Comparator.<String, Boolean>comparing(name -> !name.equals(program))
+                        .thenComparing(name -> -hostsOf(name).size()))
+                .forEach(name -> {
+                    Set<String> members = hostsOf(name);
+                    if (!members.isEmpty() && Collections.disjoint(members, seen)) {
+                        clusters.put(name, variables(members));
+                    }
+                    seen.addAll(members);
+                });
+        return clusters.isEmpty() ? Map.of(ALL, variables(hosts.keySet())) : clusters;
+    }
+
+    private Map<String, Map<Object, Object>> variables(Set<String> members) {
         Map<String, Map<Object, Object>> variables = new LinkedHashMap<>();
-        (members.isEmpty() ? hosts.keySet() : members).forEach(host -> variables.put(host, new LinkedHashMap<>()));
+        members.forEach(host -> variables.put(host, new LinkedHashMap<>()));
 
         // A child overrides its parents, and of two other groups the later name wins.
         Map<String, Integer> ancestors = new HashMap<>(Map.of(ALL, Integer.MIN_VALUE));

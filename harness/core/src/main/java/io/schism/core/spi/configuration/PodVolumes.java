@@ -1,6 +1,8 @@
 package io.schism.core.spi.configuration;
 
 import static io.schism.base.spi.input.YamlText.text;
+import static io.schism.core.spi.configuration.Documents.at;
+import static io.schism.core.spi.configuration.Documents.items;
 
 import io.schism.api.spi.storage.Medium;
 import io.schism.api.spi.storage.Mounts;
@@ -11,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the mounts of the containers in a Kubernetes object.
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PodVolumes(Map<?, ?> object, Map<?, ?> pod) {
     /** The objects whose new pod the scheduler places anew. That of a static pod or a DaemonSet stays on its machine. */
-    private static final Set<String> SCHEDULED = Set.of("StatefulSet", "Deployment", "ReplicaSet");
+    static final Set<String> SCHEDULED = Set.of("StatefulSet", "Deployment", "ReplicaSet");
 
     /** The labels that many machines share, so that selecting by them pins no pod. */
     private static final String COMMON_LABEL =
@@ -80,8 +81,7 @@ record PodVolumes(Map<?, ?> object, Map<?, ?> pod) {
                 .anyMatch(volume::containsKey)) {
             return Optional.empty();
         }
-        // A volume without a source is an emptyDir.
-        if (volume.containsKey("emptyDir") || volume.size() == 1) {
+        if (isEmptyDir(volume)) {
             return Optional.of(text(at(volume, "emptyDir"), "medium").isEmpty() ? Medium.EMPTY_DIR : Medium.POD_MEMORY);
         }
         if (volume.containsKey("hostPath")) {
@@ -104,16 +104,8 @@ record PodVolumes(Map<?, ?> object, Map<?, ?> pod) {
                 && Stream.concat(ofAffinity, ofSelector).allMatch(label -> label.matches(COMMON_LABEL));
     }
 
-    private static Stream<Map<?, ?>> items(@Nullable Object list) {
-        return list instanceof List<?> all ? all.stream().map(PodVolumes::at) : Stream.empty();
-    }
-
-    /** Returns the mapping at a path; an empty one if there is none. */
-    private static Map<?, ?> at(@Nullable Object root, String... keys) {
-        Object node = root;
-        for (String key : keys) {
-            node = node instanceof Map<?, ?> map ? map.get(key) : null;
-        }
-        return node instanceof Map<?, ?> map ? map : Map.of();
+    /** A volume without a source is an emptyDir. */
+    static boolean isEmptyDir(Map<?, ?> volume) {
+        return volume.containsKey("emptyDir") || volume.size() == 1;
     }
 }

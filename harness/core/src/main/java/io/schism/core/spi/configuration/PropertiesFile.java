@@ -4,6 +4,7 @@ import io.schism.api.spi.system.ConfigurationImport.Assignment;
 import io.schism.api.spi.system.ConfigurationImport.Reader;
 import io.schism.api.spi.system.ConfigurationImport.Server;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.api.spi.system.KeyAccount;
 import io.schism.api.spi.system.PropertiesImport;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.text.InputLimit;
@@ -67,8 +68,10 @@ public final class PropertiesFile {
                 List.of(new Server(keys, Reader.SERVER, Optional.empty())),
                 List.of(DeployedContainer.UNKNOWN),
                 Optional.empty(),
+                Optional.empty(),
                 system.voters(keys),
                 List.of(),
+                new KeyAccount(),
                 List.of(file));
     }
 

@@ -6,11 +6,15 @@ import io.schism.checkers.UsageException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The part of a configuration that applies to one program. The parsers fill it in. Not thread-safe. */
 final class Section {
@@ -62,10 +66,30 @@ final class Section {
         /** Throws if it is a datastore. The message continues a sentence about the file. */
         void rejectDatastore(TimeoutModel system) {
             if (datastore) {
-                throw new UsageException("names an external datastore, so it runs no " + system.displayName()
+                throw new UsageException("uses an external datastore, so it runs no " + system.displayName()
                         + " itself; if that store is " + system.displayName() + ", pass the file that configures it");
             }
         }
+    }
+
+    /** What the number of {@link #replicas} says about a cluster. */
+    enum Count {
+        /** Nothing, as with a pod, of which each machine can have one. */
+        UNKNOWN,
+        /** It is one item in a list of servers, such as a service or a host. */
+        LISTED,
+        /** The file says how many there are. */
+        STATED
+    }
+
+    /**
+     * The object, service or group of hosts that a section belongs to.
+     *
+     * @param name empty if there is none
+     * @param isCluster whether it describes a whole cluster, so that another owner describes another
+     */
+    record Owner(String name, Count count, boolean isCluster) {
+        static final Owner NONE = new Owner("", Count.UNKNOWN, false);
     }
 
     final String name;
@@ -96,6 +120,19 @@ final class Section {
     /** Whether it holds the values of the system's own chart, which spells the keys in its own way. */
     boolean ofChart;
 
+    /** Whether those values are the system's alone, and include no chart for it. */
+    boolean exclusive;
+
+    Owner owner = Owner.NONE;
+
+    MountedFiles mounted = MountedFiles.NONE;
+
+    /** The scripts, hooks, probes and containers that run with the server. */
+    final Set<String> notRun = new LinkedHashSet<>();
+
+    /** The flags and variables that the server ignores, because it has a file of its own. */
+    final List<Entry> superseded = new ArrayList<>();
+
     /** The values of the first {@link #indexed} entries; empty for a key that has several. */
     private final Map<String, Optional<String>> values = new HashMap<>();
 
@@ -107,6 +144,10 @@ final class Section {
     Section(String name, Kind kind) {
         this.name = name;
         this.kind = kind;
+    }
+
+    static Stream<Entry> entriesOf(List<Section> sections) {
+        return sections.stream().flatMap(section -> section.entries.stream());
     }
 
     /** Returns the value of a key, if it has exactly one. */
@@ -122,6 +163,22 @@ final class Section {
     void remove(int from, Predicate<Entry> selected) {
         entries.subList(from, entries.size()).removeIf(selected);
         forgetValues();
+    }
+
+    /** Sets aside the flags and variables of a program that reads only its own file. */
+    void supersede(String program) {
+        // An image's entry point still reads the variables that hold its secrets.
+        Predicate<Entry> ofProgram = entry -> entry.flag()
+                || (entry.syntax != Syntax.KEY
+                        && entry.key.startsWith(program.toUpperCase(Locale.ROOT) + "_")
+                        && !entry.key.endsWith("_PASSWORD"));
+        entries.stream().filter(ofProgram).forEach(superseded::add);
+        remove(0, ofProgram);
+    }
+
+    /** Replaces each variable that has a default, as in Compose and shells. */
+    static String withDefaults(String value) {
+        return value.replaceAll("\\$\\{\\w+:?-([^{}]*)}", "$1");
     }
 
     void insert(int index, List<Entry> more) {
@@ -175,5 +232,9 @@ final class Section {
         references.addAll(other.references);
         notations.putAll(other.notations);
         overriding += other.overriding;
+        notRun.addAll(other.notRun);
+        superseded.addAll(other.superseded);
+        owner = owner.equals(Owner.NONE) ? other.owner : owner;
+        mounted = mounted.equals(MountedFiles.NONE) ? other.mounted : mounted;
     }
 }

@@ -88,6 +88,12 @@ enum ServerKeys {
         return identifying.matcher(key).matches();
     }
 
+    /** Returns whether a chart spells one of those keys in its way, such as {@code autoCompactionMode}. */
+    boolean identifiesInCamelCase(String key) {
+        return key.matches("[a-z]+(?:[A-Z][a-z]+)+")
+                && identifies(key.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT));
+    }
+
     /** Returns whether a key shows a server's configuration once its deployment is known. No client has it. */
     boolean fits(String key) {
         return fitting.matcher(key).matches();

@@ -99,9 +99,9 @@ class DeployedStorageTest {
     void readsEachServiceOfAComposeFile() {
         assertThat(storage("""
                 services:
-                  a: {image: etcd:3.6, command: etcd --data-dir /etcd, volumes: ["a:/etcd"]}
-                  b: {image: etcd:3.6, command: sh -c 'exec etcd --data-dir /etcd', tmpfs: /etcd}
-                  c: {image: etcd:3.6, environment: [ETCD_DATA_DIR=/etcd], volumes: ["c:/data"]}
+                  a: {image: etcd:3.6, command: etcd --data-dir /etcd, env_file: peers, volumes: ["a:/etcd"]}
+                  b: {image: etcd:3.6, command: sh -c 'exec etcd --data-dir /etcd', env_file: peers, tmpfs: /etcd}
+                  c: {image: etcd:3.6, environment: [ETCD_DATA_DIR=/etcd], env_file: peers, volumes: ["c:/data"]}
                 """)).containsExactly("volume:/etcd", "tmpfs:/etcd", "container:/etcd");
     }
 

@@ -128,14 +128,14 @@ class ConfigurationTest {
             etcd | services: {m1: {image: bitnami/etcd, env_file: [m1.env]}} | refers to m1.env
             etcd | services: {etcd1: {extends: {file: base.yaml, service: member}}} | refers to base.yaml
             etcd | services: {m1: {image: bitnami/etcd, entrypoint: /start.sh}} | refers to /start.sh
-            etcd | services: {m1: {image: bitnami/etcd, volumes: ["./m1.yml:/opt/bitnami/etcd/conf/etcd.yaml"]}} | is mounted in /opt/bitnami/etcd/conf
-            etcd | containers: [{image: bitnami/etcd, volumeMounts: [{mountPath: /opt/bitnami/etcd/conf/}]}] | is mounted in
+            etcd | services: {m1: {image: bitnami/etcd, volumes: ["./m1.yml:/opt/bitnami/etcd/conf/etcd.yaml"]}} | refers to m1.yml
+            etcd | containers: [{image: bitnami/etcd, volumeMounts: [{mountPath: /opt/bitnami/etcd/conf/}]}] | refers to /opt/bitnami/etcd/conf/etcd.yaml
             etcd | [Service]~Environment=ETCD_ELECTION_TIMEOUT=3000 | refers to the unit that it amends
             etcd | [Service]~Environment=ETCD_NAME=m1~ExecStart=/opt/wrapper | refers to the configuration of /opt/wrapper
             etcd | [Service]~ExecStart=/bin/k3s server --etcd-arg election-timeout=8000 | refers to the configuration of /bin/k3s
             etcd | kind: InitConfiguration~patches: {directory: /patches}~---~kind: ClusterConfiguration~etcd: {local: {}} | refers to /patches
             etcd | include: [members.yaml]~services: {m1: {image: bitnami/etcd}} | refers to members.yaml
-            etcd | etcd: {enabled: false, extraEnvVars: [{name: ETCD_ELECTION_TIMEOUT, value: "2500"}]} | refers to another cluster
+            etcd | etcd: {enabled: false, extraEnvVars: [{name: ETCD_ELECTION_TIMEOUT, value: "2500"}]} | runs no etcd itself
             etcd | services: {m1: {image: bitnami/etcd, environment: "{{ variables }}"}} | refers to {{ variables }}
             etcd | export $(cat m1.env)~exec etcd | refers to $(cat m1.env)
             etcd | set -e~[ -n "$SLOW" ] && export ETCD_ELECTION_TIMEOUT=5000~etcd | leaves ETCD_ELECTION_TIMEOUT to
