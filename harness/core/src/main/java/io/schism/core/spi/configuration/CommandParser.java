@@ -320,6 +320,8 @@ final class CommandParser {
                 if (expands(word)) {
                     unknown.add(new Unknown(server, word, splits(word)));
                 }
+            } else if (literal && !word.isEmpty() && parser.keepsAllKeys()) {
+                parser.addVerbatim(server, "an argument that is no flag", word, Syntax.KEY);
             }
         }
     }

@@ -148,6 +148,10 @@ final class UnitParser {
         if (words.isEmpty()) {
             throw new UsageException("has an ExecStart= without a program");
         }
+        if (words.stream().anyMatch(word -> word.matches("#(?:--?[\\w=.-]*)?"))) {
+            throw new UsageException("has a comment within ExecStart=, which systemd passes on as arguments;"
+                    + " give it a line of its own");
+        }
         if (prefixes.contains("@") && words.size() > 1) {
             words.remove(1); // the name of the process
         }

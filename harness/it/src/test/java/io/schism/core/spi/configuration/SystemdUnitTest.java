@@ -64,6 +64,9 @@ class SystemdUnitTest {
             c.yaml~services: {a: {image: etcd, environment: {OLD: --a=1, ETCD_B: 2}}}                            | ETCD_B=2
             c.yaml~services: {a: {image: etcd, environment: [O=--a=1, P=--b=2], command: [sh, -c, etcd $$O]}}    | --a=1
             c.yaml~services: {a: {image: etcd, env_file: e, command: etcd --c=3}}@@ e~OLD=--a=1~ETCD_NAME=b      | ETCD_NAME=b --c=3
+            p.yaml~{kind: Pod, spec: {containers: [{image: etcd, command: [sh, -c, etcd $O], envFrom: [{configMapRef: {name: m}}]}]}}~---~{kind: ConfigMap, metadata: {name: m}, data: {O: --a=1 --b=2, P: --c=3}} | --a=1 --b=2
+            c.yaml~services: {a: {image: etcd, env_file: e, command: [sh, -c, etcd $$O]}}@@ e~O=--a=1~P=--b=2~ETCD_NAME=b | ETCD_NAME=b --a=1
+            u~[Container]~Image=corp/etcd:3.6~Environment=ETCD_NAME=a~Exec=etcd --b=2                            | ETCD_NAME=a --b=2
             p.yaml~containers: [{image: etcd, command: [etcd, $(O)], env: [{name: O, value: --a=1}, {name: P, value: --b=2}]}] | --a=1
             """)
     void theServerGetsWhatItsStarterWouldPass(String files, String expected) throws IOException {
@@ -87,6 +90,7 @@ class SystemdUnitTest {
             lib/systemd/system/etcd.service~START@@ etc/systemd/system/etcd.service~START --a=1  | is replaced by
             u~START ${O}~Environment="O=--a=1 --b=2"                                             | as one argument
             s.sh~O="--a 1"~etcd "$O"                                                             | as one argument
+            u~START --a=1 # --b=2                                                                | has a comment within
             u~START~EnvironmentFile=-/gone                                                       | refers to /gone
             u~START~EnvironmentFile=/e@@ e~A="1                                                  | not closed in A of /e
             """)
@@ -106,7 +110,7 @@ class SystemdUnitTest {
                 ExecStartPre=/bin/etcdutl defrag --data-dir /d
                 Environment=OLD=--a=1 USED=--b=2 SIZE=3 GOGC=50
                 EnvironmentFile=/e
-                ExecStart=/bin/etcd $USED --c=${SIZE}
+                ExecStart=/bin/etcd $USED --c=${SIZE} stray
                 @@ e
                 export ETCD_D=4
                 """))
@@ -119,6 +123,7 @@ class SystemdUnitTest {
                         "EnvironmentFile.export ETCD_D",
                         "OLD",
                         "GOGC",
+                        "an argument that is no flag",
                         "b",
                         "c");
     }
