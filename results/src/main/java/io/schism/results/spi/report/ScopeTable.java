@@ -58,6 +58,7 @@ public record ScopeTable(List<Row> rows, String hint) {
     private static String kind(ScopeItem.Kind kind) {
         return switch (kind) {
             case CHECK -> "kind of check";
+            case CONFIGURATION -> "configuration";
             case WORK -> "work";
             case INCIDENT -> "incident";
             case WORKLOAD -> "workload";

@@ -24,6 +24,8 @@ public record ScopeItem(
     public enum Kind {
         /** A {@link CheckKind}, by its id. */
         CHECK,
+        /** A key or another part of the user's configuration. It is excused if the server does not read it either. */
+        CONFIGURATION,
         /** An ordinary incident of a campaign, by its id. */
         INCIDENT,
         /** An amount of work, by its plural noun, such as {@code episodes}. */

@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Puts a {@link Scope} into words, for every output. Stateless. */
 public final class ScopeText {
@@ -41,11 +43,45 @@ public final class ScopeText {
     /** Returns one clause for the gaps of each kind, target and reason, the most important first. */
     public static List<String> gaps(Scope scope) {
         Map<List<Object>, List<ScopeItem>> groups = scope.gaps().stream()
+                .filter(item -> item.kind() != Kind.CONFIGURATION)
                 .collect(Collectors.groupingBy(
                         item -> List.of(item.kind(), item.target(), detail(item)),
                         LinkedHashMap::new,
                         Collectors.toList()));
-        return groups.values().stream().map(ScopeText::clause).toList();
+        return Stream.concat(
+                        configuration(scope).stream(), groups.values().stream().map(ScopeText::clause))
+                .toList();
+    }
+
+    /**
+     * Returns one clause for the parts of the user's configuration that the test lacks, and that could change how the
+     * cluster fails; empty if there are none.
+     */
+    public static Optional<String> configuration(Scope scope) {
+        Map<String, List<String>> byReason = scope.gaps().stream()
+                .filter(item -> item.kind() == Kind.CONFIGURATION && item.cause() != Omission.Cause.EXCUSED)
+                .collect(Collectors.groupingBy(
+                        ScopeText::detail, LinkedHashMap::new, Collectors.mapping(ScopeItem::id, Collectors.toList())));
+        return byReason.entrySet().stream()
+                .map(group -> list(byPrefix(group.getValue()), MAX_NAMED) + " (" + group.getKey() + ")")
+                .reduce((earlier, later) -> earlier + ", " + later)
+                .map("of your configuration, "::concat);
+    }
+
+    /** Writes {@code a.*} for the keys that start with {@code a.}, if there are too many keys to name. */
+    private static List<String> byPrefix(List<String> keys) {
+        List<String> distinct = keys.stream().distinct().toList();
+        if (distinct.size() <= MAX_NAMED + 1) {
+            return distinct;
+        }
+        Map<String, List<String>> groups = distinct.stream()
+                .collect(Collectors.groupingBy(
+                        key -> key.replaceFirst("^([\\w-]+)\\.\\S+$", "$1.*"),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        return groups.entrySet().stream()
+                .map(group -> group.getValue().size() == 1 ? group.getValue().getFirst() : group.getKey())
+                .toList();
     }
 
     /** Returns the name of an item for people. */

@@ -78,6 +78,14 @@ public interface ConfigurationImport {
         return Optional.empty();
     }
 
+    /**
+     * Returns what to pass in place of the file of a product, such as the path of the file that it writes for the server;
+     * empty if that is unknown.
+     */
+    default Optional<String> renderedBy(DeploymentProfile product) {
+        return Optional.empty();
+    }
+
     /** Returns whether a key may be a setting that all servers share, unlike a name, an address or a path. */
     boolean isSetting(Assignment key);
 }

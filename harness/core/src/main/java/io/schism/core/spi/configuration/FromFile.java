@@ -7,12 +7,15 @@ import io.schism.api.spi.storage.Mounts;
 import io.schism.api.spi.storage.Storage;
 import io.schism.api.spi.system.ConfigurationImport;
 import io.schism.api.spi.system.ConfigurationImport.Imported;
+import io.schism.api.spi.system.ConfigurationImport.Reader;
+import io.schism.api.spi.system.ConfigurationImport.Server;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.api.spi.system.KeyAccount;
 import io.schism.api.spi.system.KeyAccount.Fate;
 import io.schism.api.spi.system.PropertiesImport;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
+import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.base.InputException;
@@ -20,7 +23,6 @@ import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -317,20 +319,12 @@ public final class FromFile {
         taken.forEach(subject -> account.note(Fate.TAKEN, subject, ""));
         dropped.forEach((reason, subjects) -> subjects.forEach(subject -> account.note(Fate.DROPPED, subject, reason)));
         account.addAll(found.deployed.account());
+        noteAdditions(found, account);
         account.addAll(imported.account());
         found.deployed.unread().forEach(name -> account.note(Fate.DROPPED, name, "not in the file or beside it"));
-        found.deployed.servers().stream()
-                .flatMap(server -> account.unsettled(server.keys()).stream())
-                .toList()
-                .forEach(key -> account.drop(key, "the run has no counterpart"));
-        report("took", account.byReason(Fate.TAKEN));
-        report("replaced", account.byReason(Fate.REPLACED));
-        report("dropped", account.byReason(Fate.DROPPED));
-        report("ignored", account.byReason(Fate.IGNORED));
-        List<ScopeItem> gaps = account.subjects(Fate.DROPPED).stream()
-                .map(name -> ScopeItem.leftOut(
-                        ScopeItem.Kind.DATA, name, Omission.Cause.TARGET, "dropped from " + file.getFileName()))
-                .toList();
+        found.deployed.servers().forEach(server -> RemainingKeys.settle(server, account));
+        AccountText.lines(account).forEach(line -> progress.accept(file.getFileName() + ": " + line));
+        List<ScopeItem> gaps = AccountText.scope(account);
         SettingFiles files = new SettingFiles(found.deployed.files());
         List<SettingOrigin> origins = account.sources().stream()
                 .map(it -> files.origin(it.key(), TestSpec.SETTING + it.setting(), it.part(), it.otherwise()))
@@ -341,6 +335,23 @@ public final class FromFile {
             return new Resolved(resolved.with(TestKey.SET_BOTH, both), gaps, origins);
         }
         return new Resolved(resolved.withSettings(imported.settings()), gaps, origins);
+    }
+
+    /** The file of an installer or a product has only what the user has changed. Schism does not guess the rest. */
+    private static void noteAdditions(Found found, KeyAccount account) {
+        Server server = found.deployed.servers().getFirst();
+        if (server.reader() == Reader.SERVER) {
+            return;
+        }
+        Optional<DeploymentProfile> product = server.deployment().filter(_ -> server.reader() == Reader.PRODUCT);
+        String instead = product.flatMap(profile -> found.reader() instanceof ConfigurationImport importer
+                        ? importer.renderedBy(profile)
+                        : Optional.empty())
+                .orElse("the rendered pod or unit, or docker inspect's output");
+        account.note(
+                Fate.DROPPED,
+                "the flags that " + product.map(DeploymentProfile::id).orElse("the installer or chart") + " adds",
+                "to test them, pass " + instead);
     }
 
     private Optional<String> obstacleToImage() {
@@ -368,11 +379,11 @@ public final class FromFile {
                 resolved.find(TestKey.IMAGE),
                 false,
                 progress);
-        Imported first =
-                aboutFile(() -> importer.importConfiguration(deployed.servers().get(0), options, lockStep));
+        Server server = RemainingKeys.withoutLimits(deployed.servers().getFirst());
+        Imported first = aboutFile(() -> importer.importConfiguration(server, options, lockStep));
         deployed.servers().stream()
                 .skip(1)
-                .flatMap(server -> server.keys().stream())
+                .flatMap(other -> other.keys().stream())
                 .filter(key -> !deployed.servers().get(0).keys().contains(key))
                 .filter(importer::isSetting)
                 .forEach(key -> first.account().drop(key, "other members' values; all get the first's"));

@@ -28,7 +28,7 @@ class FromFileIT {
     private final List<String> printed = new ArrayList<>();
 
     @Test
-    void takesTheSettingsAndTheTlsOfAChart() throws IOException {
+    void takesTheSettingsOfAChartAndAsksForTheRest() throws IOException {
         TestSpec test = FromFile.resolve(etcd("""
                 image: {repository: bitnami/etcd, tag: 3.5.16}
                 replicaCount: 3
@@ -41,8 +41,9 @@ class FromFileIT {
 
         assertThat(test.get(TestKey.SET))
                 .containsEntry("etcd.auto-compaction-mode", "revision")
-                .containsEntry("tls", "server")
-                .containsEntry("auth", "on");
+                .doesNotContainKeys("tls", "auth");
+        assertThat(String.join("\n", printed))
+                .contains("dropped the flags that the installer or chart adds", "secureTransport", "rootPassword");
         assertThat(test.toString() + printed).doesNotContain("corp-secret");
     }
 
@@ -76,9 +77,9 @@ class FromFileIT {
         List<String> lines = List.of(
                 "unsafe-no-fsync: true",
                 "heartbeat-interval: 50",
-                "backend-batch-interval: 1m0.5s",
-                "warning-apply-duration: 1m0.25s",
-                "watch-progress-notify-interval: 1.125s");
+                "backend-batch-interval: 60500000000",
+                "warning-apply-duration: 60250000000",
+                "watch-progress-notify-interval: 1125000000");
         TestSpec written = etcd("name: a\nlisten-client-urls: http://127.0.0.1:2379\n" + String.join("\n", lines));
         TestSpec whole = FromFile.resolve(written, Plugins.installed(), printed::add);
         OwnSettings own = ownSettings(written);

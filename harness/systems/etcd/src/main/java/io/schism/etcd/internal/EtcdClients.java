@@ -21,7 +21,6 @@ import io.schism.etcd.internal.security.ContainerTls;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.internal.security.EtcdCertificates;
 import io.schism.etcd.internal.security.EtcdLogin;
-import io.schism.etcd.internal.security.SimpleTokens;
 import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.client.EarlyWatchEvents;
 import io.schism.etcd.spi.client.EtcdErrors;
@@ -180,8 +179,7 @@ final class EtcdClients {
         }
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
-        EtcdLeases leases =
-                new EtcdLeases(channel, auth.filter(EtcdAuth::expires).map(any -> SimpleTokens.STREAM_AGE));
+        EtcdLeases leases = new EtcdLeases(channel, auth.flatMap(EtcdAuth::streamAge));
         EarlyWatchEvents.Listener earlyEvents = events.map(stream -> EarlyWatchEvents.listener(stream, context.node()))
                 .orElse(EarlyWatchEvents.Listener.NONE);
         EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues, direct, earlyEvents);

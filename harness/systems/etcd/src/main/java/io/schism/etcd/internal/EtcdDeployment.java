@@ -125,6 +125,17 @@ enum EtcdDeployment implements DeploymentProfile {
                 election.orElse(defaults().election())));
     }
 
+    /** Returns where the product shows everything that it gives to etcd. */
+    Optional<String> rendered() {
+        return switch (this) {
+            case FLAGS, ENV -> Optional.empty();
+            case KUBEADM -> Optional.of("/etc/kubernetes/manifests/etcd.yaml");
+            case K3S, RKE2 -> Optional.of("/var/lib/rancher/" + id() + "/server/db/etcd/config");
+            case TALOS -> Optional.of("etcd's command line from talosctl processes");
+            case OPENSHIFT -> Optional.of("an etcd pod from oc get pod -o yaml");
+        };
+    }
+
     @Override
     public List<String> logCommands() {
         String journal = "ssh MEMBER journalctl -u " + (this == K3S ? "k3s" : "etcd") + " --since -7d >logs/MEMBER.log";

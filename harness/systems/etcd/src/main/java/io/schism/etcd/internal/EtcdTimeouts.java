@@ -122,6 +122,11 @@ final class EtcdTimeouts implements IndexedLogParser, ConfigurationImport {
     }
 
     @Override
+    public Optional<String> renderedBy(DeploymentProfile product) {
+        return product instanceof EtcdDeployment deployment ? deployment.rendered() : Optional.empty();
+    }
+
+    @Override
     public boolean isSetting(Assignment key) {
         return EtcdImport.isSetting(key);
     }

@@ -38,14 +38,10 @@ import java.util.stream.Stream;
  */
 public final class EtcdImport {
 
-    private static final Pattern IDENTITY =
-            Pattern.compile("name|(data|wal)-dir|(listen|advertise)-(client|peer).*|initial-(cluster|advertise).*");
+    static final String OVERRIDDEN = "--set overrides it";
 
-    private static final Pattern CERTIFICATES =
-            Pattern.compile(".*(cert|key|ca|crl)-file|.*client-cert-auth|.*auto-tls");
-
-    private static final Pattern LIMITS =
-            Pattern.compile("(.*\\.)?resources\\.limits\\..*|mem_limit|cpus|MemoryMax|MemoryLimit|CPUQuota");
+    private static final Pattern IDENTITY = Pattern.compile(
+            "name|(data|wal)-dir|(listen|advertise)-(client|peer|metrics).*|initial-(cluster|advertise).*");
     private static final Pattern LOGGING = Pattern.compile("(enable-)?log(ger|-.*)|debug");
 
     private static final Map<String, Parameter<?>> OWN_SETTINGS = Map.of(
@@ -56,15 +52,10 @@ public final class EtcdImport {
             "pre-vote", EtcdSettings.PRE_VOTE,
             "unsafe-no-fsync", EtcdSettings.UNSAFE_NO_FSYNC);
 
-    private static final String OVERRIDDEN = "--set overrides it";
-    private static final String PLAIN = "lock-step runs without TLS and users";
-    private static final String EQUIVALENT = "equivalent certificates and keys of the run";
-
     private final Server server;
     private final Map<String, Flag> flags;
     private final Map<String, String> given;
     private final EtcdVersion version;
-    private final Set<String> documented;
     private final boolean lockStep;
 
     private final Map<String, String> settings = new LinkedHashMap<>();
@@ -78,9 +69,8 @@ public final class EtcdImport {
         this.server = server;
         this.given = given;
         this.version = version;
-        this.documented = documented;
         this.lockStep = lockStep;
-        flags = MemberFlags.of(server);
+        flags = FlagsInForce.of(server, version, documented, account);
     }
 
     /** Imports a configuration for the release that the options select. */
@@ -92,10 +82,10 @@ public final class EtcdImport {
 
     /** Returns whether a key may be a setting that all members share. */
     public static boolean isSetting(Assignment key) {
-        return MemberFlags.name(key, Reader.SERVER)
-                .filter(name -> new Flag(name, key.value(), key).isMeantForEtcd()
-                        && !IDENTITY.matcher(name).matches()
-                        && !EtcdSettings.leadsOutside(name)
+        return MemberFlags.flag(key, Reader.SERVER)
+                .filter(flag -> flag.isMeantForEtcd()
+                        && !IDENTITY.matcher(flag.name()).matches()
+                        && !EtcdSettings.leadsOutside(flag.name())
                         && !StructuralSettings.namesPlace(key.value()))
                 .isPresent();
     }
@@ -115,16 +105,11 @@ public final class EtcdImport {
     /** @param rejected selects the flags that the tested version rejects */
     Imported run(UnaryOperator<List<String>> rejected) {
         restoreDefaults();
-        flags.values().forEach(this::classify);
-        server.keys().stream()
-                .filter(key -> key.name().matches("GO(MAXPROCS|GC|MEMLIMIT|DEBUG)"))
-                .forEach(key -> account.drop(key, "only etcd's own variables are passed on"));
-        server.keys().stream()
-                .filter(key -> LIMITS.matcher(key.name()).matches())
-                .forEach(key -> account.drop(key, "the run limits no resources"));
-        if (!lockStep) {
-            secureConnections();
-        }
+        settings.putAll(SecurityImport.of(server, flags, given, lockStep, account));
+        flags.values().stream()
+                .filter(flag -> !account.unsettled(List.of(flag.source())).isEmpty())
+                .toList()
+                .forEach(this::classify);
         requireAccepted(rejected);
         settings.keySet().removeIf(name -> given.containsKey(name) && !name.equals(EtcdSettings.FLAG.name()));
         // A later flag wins.
@@ -137,86 +122,52 @@ public final class EtcdImport {
         Timeouts timeouts = server.deployment().orElseThrow().defaults();
         settings.put(EtcdSettings.HEARTBEAT.name(), timeouts.heartbeat().toMillis() + "ms");
         settings.put(EtcdSettings.ELECTION_TIMEOUT.name(), timeouts.election().toMillis() + "ms");
-        if (!version.atLeast(3, 6)) {
-            settings.put(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "100000");
-        } else if (!flags.containsKey("experimental-watch-progress-notify-interval")) {
-            settings.put(EtcdFlags.PROGRESS_INTERVAL, "10m");
-        }
+        settings.put(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "0");
+        settings.put(EtcdFlags.PROGRESS_INTERVAL, EtcdSettings.AS_RELEASED);
     }
 
     private void classify(Flag flag) {
         String name = flag.name().replaceFirst("^experimental-", "");
         Assignment written = flag.source();
-        boolean secret = !Secrets.seal(name, flag.value()).equals(flag.value());
-        if (enablesUsers(flag)) {
-            replaceCredential(flag);
-        } else if (!isKnown(flag) && (flag.source().syntax() != Syntax.FLAG || server.reader() == Reader.PRODUCT)) {
-            if (flag.isMeantForEtcd()) {
-                account.ignore(written, "no setting of etcd " + version.text());
-            }
+        if (name.equals("wal-dir")) {
+            account.drop(written, "the run keeps the WAL in the data directory");
+        } else if (name.equals("listen-client-http-urls")) {
+            account.drop(written, "the run serves HTTP and gRPC on one port");
         } else if (IDENTITY.matcher(name).matches()) {
-            if (flag.isMeantForEtcd()) {
-                account.replace(written, "the run's own names, addresses and directories");
-            }
-        } else if (CERTIFICATES.matcher(name).matches() || name.matches(".*-allowed-(cn|hostname)")) {
-            replaceCredential(flag);
+            account.replace(written, "the run's own names, addresses and directories");
         } else if (LOGGING.matcher(name).matches()) {
             account.replace(written, "a log in the run directory");
+        } else if (isOfUnusedFeature(name)) {
+            account.ignore(written, "its feature is off");
         } else if (name.equals("force-new-cluster")) {
-            if (flag.isOn()) {
-                account.drop(written, "the cluster is new");
-            }
+            account.drop(written, "the cluster is new");
         } else if (EtcdSettings.leadsOutside(name)
                 || StructuralSettings.namesPlace(flag.value())
                 || name.matches("host-whitelist|cors")) {
             account.drop(written, "your own hosts and files");
-        } else if (secret) {
+        } else if (!Secrets.seal(name, flag.value()).equals(flag.value())) {
             account.drop(written, "a secret");
-        } else if (!flag.source().resolved()) {
+        } else if (!written.resolved()) {
             account.drop(written, "the file leaves the value to a variable; give it with --set");
         } else {
             take(name, flag);
         }
     }
 
-    /** etcd ignores the variables and keys that it does not know, but not the flags. */
-    private boolean isKnown(Flag flag) {
-        String translated =
-                EtcdFlags.translate(version, "--" + flag.name()).substring(2).split("=", 2)[0];
-        return documented.contains(flag.name())
-                || OWN_SETTINGS.containsKey(flag.name())
-                || (flag.name().startsWith("experimental-") && documented.contains(translated));
+    /** Files that derive from etcd's sample spell out the options of features that they do not use. */
+    private boolean isOfUnusedFeature(String name) {
+        String feature = name.equals("force-new-cluster")
+                ? name
+                : name.matches("proxy(-.*)?") ? "proxy" : name.equals("discovery-fallback") ? "discovery" : "";
+        return !feature.isEmpty()
+                && Optional.ofNullable(flags.get(feature)).filter(Flag::isOn).isEmpty();
     }
 
-    /** The entry points of some images enable authentication if they get a password for root. */
-    private static boolean enablesUsers(Flag flag) {
-        return flag.name().equals("root-password")
-                || (flag.name().equals("auth-token") && flag.value().startsWith("jwt"));
-    }
-
-    private void replaceCredential(Flag flag) {
-        if (!flag.isOn()) {
-            return;
-        }
-        String name = flag.name();
-        String setting = enablesUsers(flag) ? EtcdSettings.AUTH.name() : EtcdSettings.TLS.name();
-        if (lockStep || given.containsKey(setting)) {
-            account.drop(flag.source(), lockStep ? PLAIN : OVERRIDDEN);
-            return;
-        }
-        if (name.endsWith("crl-file")) {
-            account.drop(flag.source(), "the run revokes no certificate");
-            return;
-        }
-        account.replace(flag.source(), EQUIVALENT);
-        if (enablesUsers(flag)) {
-            settings.put(setting, "on");
-            if (name.equals("auth-token")) {
-                settings.put(EtcdSettings.TOKENS.name(), "jwt");
-            }
-        } else if (name.contains("-allowed-")) {
-            settings.put("etcd." + name, name.endsWith("-cn") ? "member" : "localhost");
-        }
+    /** Returns a switch as a setting, or a value that no setting takes if etcd would reject it. */
+    private static String onOff(Flag flag) {
+        boolean valid = flag.value().matches("[01tTfF]|true|True|TRUE|false|False|FALSE")
+                || (flag.source().syntax() == Syntax.KEY && flag.value().matches("(?i)yes|no|on|off"));
+        return !valid ? "invalid" : flag.isOn() ? "on" : "off";
     }
 
     private void take(String name, Flag flag) {
@@ -224,7 +175,7 @@ public final class EtcdImport {
         if (own != null) {
             String value = switch (name) {
                 case "heartbeat-interval", "election-timeout" -> flag.value() + "ms";
-                case "pre-vote", "unsafe-no-fsync" -> flag.isOn() ? "on" : "off";
+                case "pre-vote", "unsafe-no-fsync" -> onOff(flag);
                 default -> flag.value();
             };
             if (own.accepts(value)) {
@@ -297,41 +248,6 @@ public final class EtcdImport {
 
     private void appendFlags(String more) {
         settings.merge(EtcdSettings.FLAG.name(), more, (earlier, later) -> earlier + " " + later);
-    }
-
-    /** The products that embed etcd all give it mutual TLS. */
-    private void secureConnections() {
-        if (given.containsKey(EtcdSettings.TLS.name())) {
-            return;
-        }
-        boolean product = server.reader() == Reader.PRODUCT;
-        if (product) {
-            account.note(
-                    Fate.REPLACED,
-                    "the mutual TLS of " + server.deployment().orElseThrow().id(),
-                    EQUIVALENT);
-        }
-        boolean clients = product || isEncrypted("listen-client-urls", "cert-file", "auto-tls");
-        boolean peers = product || isEncrypted("listen-peer-urls", "peer-cert-file", "peer-auto-tls");
-        // With a trusted CA, etcd demands a certificate even without client-cert-auth.
-        boolean mutual = product || isOn("client-cert-auth") || isOn("trusted-ca-file");
-        boolean auto = isOn("peer-auto-tls") && !isOn("peer-cert-file");
-        if (clients) {
-            settings.put(EtcdSettings.TLS.name(), mutual ? "mutual" : "server");
-        }
-        if (peers != clients || (peers && auto)) {
-            settings.put(EtcdSettings.PEER_TLS.name(), !peers ? "none" : auto ? "auto" : "mutual");
-        }
-    }
-
-    /** The scheme decides, as it does for etcd. Without one, the certificate does. */
-    private boolean isEncrypted(String urls, String certificate, String automatic) {
-        String listed = flags.containsKey(urls) ? flags.get(urls).value() : "";
-        return listed.contains("https://") || (!listed.contains("http://") && (isOn(certificate) || isOn(automatic)));
-    }
-
-    private boolean isOn(String name) {
-        return Optional.ofNullable(flags.get(name)).filter(Flag::isOn).isPresent();
     }
 
     /** A flag that has only changed its spelling is translated, and one that {@code omit-flags} names is left out. */

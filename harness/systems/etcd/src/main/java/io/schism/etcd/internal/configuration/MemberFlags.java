@@ -4,11 +4,13 @@ import io.schism.api.spi.system.ConfigurationImport.Assignment;
 import io.schism.api.spi.system.ConfigurationImport.Reader;
 import io.schism.api.spi.system.ConfigurationImport.Server;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Spells the flags, variables and keys of a member's configuration as flags. */
 final class MemberFlags {
@@ -27,20 +29,31 @@ final class MemberFlags {
 
         /** Returns whether its spelling shows that it is meant for etcd, unlike the keys of a pod or a chart. */
         boolean isMeantForEtcd() {
-            return source.syntax() != Syntax.KEY
-                    || SPELLINGS.containsKey(source.name())
-                    || source.name().matches("(?i:etcd_.*)|[a-z0-9]+[-][a-z0-9.-]+");
+            return source.syntax() != Syntax.KEY || source.name().matches("(?i:etcd_.*)|[a-z0-9]+[-][a-z0-9.-]+");
         }
     }
 
-    /** The keys of etcd's file and of Bitnami's chart whose flag has another name. */
+    static final String CATCH_UP = "experimental-snapshot-catchup-entries";
+
+    /** The keys of etcd's file whose flag has another name. */
     private static final Map<String, String> SPELLINGS = Map.of(
             "reuse-address", "socket-reuse-address",
             "reuse-port", "socket-reuse-port",
-            "auth.client.secureTransport", "cert-file",
-            "auth.client.enableAuthentication", "client-cert-auth",
-            "auth.peer.secureTransport", "peer-cert-file",
-            "auth.rbac.create", "root-password");
+            "experimental-snapshot-catch-up-entries", CATCH_UP,
+            "client-transport-security.allowed-hostname", "client-cert-allowed-hostname",
+            "peer-transport-security.allowed-hostname", "peer-cert-allowed-hostname",
+            "peer-transport-security.allowed-cn", "peer-cert-allowed-cn");
+
+    /** The names of flags that are no keys of etcd's file, which has them elsewhere or not at all. */
+    private static final Pattern NOT_IN_FILE = Pattern.compile("(peer|client)-(?!transport-security\\.).*"
+            + "|(cert|key|trusted-ca)-file|auto-tls|socket-reuse-.*|raft-(read|write)-timeout|config-file|"
+            + CATCH_UP + "|.*-transport-security\\.crl-file");
+
+    /** The flags that take a duration with a unit. */
+    private static final Pattern DURATION =
+            Pattern.compile("(?!heartbeat-interval|election-timeout).*-(time|timeout|interval|duration)");
+
+    private static final Pattern NUMBER = Pattern.compile("\\d+(\\.\\d+)?([eE]\\+?\\d{1,2})?");
 
     private MemberFlags() {}
 
@@ -50,17 +63,39 @@ final class MemberFlags {
         for (Syntax syntax : List.of(Syntax.KEY, Syntax.VARIABLE, Syntax.FLAG)) {
             server.keys().stream()
                     .filter(key -> key.syntax() == syntax)
-                    .forEach(key -> name(key, server.reader())
-                            .ifPresent(name -> flags.merge(name, flag(name, key), MemberFlags::merge)));
+                    .flatMap(key -> flag(key, server.reader()).stream())
+                    .forEach(flag -> flags.merge(flag.name, flag, MemberFlags::merge));
         }
         flags.values().removeIf(flag -> flag.value.isEmpty());
         return flags;
     }
 
-    /** Returns the name of the flag that a key would stand for. */
-    static Optional<String> name(Assignment key, Reader reader) {
+    /** Returns the flag that a key would stand for. */
+    static Optional<Flag> flag(Assignment key, Reader reader) {
+        return name(key, reader).map(name -> {
+            boolean nanos = isDurationInFile(name, key, reader)
+                    && NUMBER.matcher(key.value()).matches();
+            return new Flag(name, nanos ? new BigDecimal(key.value()).toBigInteger() + "ns" : key.value(), key);
+        });
+    }
+
+    /** Returns whether etcd stops at a key of its file, because the value is no number of nanoseconds. */
+    static boolean hasUnit(Flag flag, Reader reader) {
+        return isDurationInFile(flag.name, flag.source, reader)
+                && flag.source.value().matches("[\\d.]+[a-zµ]+.*")
+                && !NUMBER.matcher(flag.source.value()).matches();
+    }
+
+    private static boolean isDurationInFile(String name, Assignment key, Reader reader) {
+        return reader == Reader.SERVER
+                && key.syntax() == Syntax.KEY
+                && !key.name().startsWith("ETCD_")
+                && DURATION.matcher(name).matches();
+    }
+
+    private static Optional<String> name(Assignment key, Reader reader) {
         String name = key.name();
-        if (name.matches("ETCD_\\w+") || (reader != Reader.SERVER && name.matches("etcd_\\w+"))) {
+        if (name.matches(reader == Reader.SERVER ? "ETCD_[A-Z0-9_]+" : "(ETCD|etcd)_\\w+")) {
             return Optional.of(
                     name.substring("etcd_".length()).toLowerCase(Locale.ROOT).replace('_', '-'));
         }
@@ -70,29 +105,23 @@ final class MemberFlags {
         if (key.syntax() != Syntax.KEY || reader == Reader.PRODUCT) {
             return Optional.empty();
         }
-        if (SPELLINGS.containsKey(name)) {
-            return Optional.of(SPELLINGS.get(name));
+        // The decoder of etcd's file ignores the case of keys.
+        String words = (reader == Reader.INSTALLER ? name.replaceAll("([a-z])([A-Z])", "$1-$2") : name)
+                .toLowerCase(Locale.ROOT)
+                .replaceFirst("^socket-options\\.", "");
+        if (reader == Reader.SERVER && NOT_IN_FILE.matcher(words).matches()) {
+            return Optional.empty();
         }
-        String words = reader == Reader.INSTALLER ? name.replaceAll("([a-z])([A-Z])", "$1-$2") : name;
-        return Optional.of(words.toLowerCase(Locale.ROOT)
+        return Optional.of(SPELLINGS
+                        .getOrDefault(words, words)
                         .replaceFirst("^client-transport-security\\.", "")
-                        .replaceFirst("^peer-transport-security\\.(?=allowed)", "peer-cert-")
-                        .replaceFirst("^peer-transport-security\\.", "peer-")
-                        .replaceFirst("^allowed-hostname$", "client-cert-allowed-hostname"))
+                        .replaceFirst("^peer-transport-security\\.", "peer-"))
                 .filter(flag -> flag.matches("[a-z0-9-]+"));
-    }
-
-    /** etcd's own file has durations in nanoseconds, apart from the two that are milliseconds everywhere. */
-    private static Flag flag(String name, Assignment key) {
-        boolean nanos = key.syntax() == Syntax.KEY
-                && key.value().matches("\\d{7,}")
-                && name.matches(".*-(time|timeout|interval|duration)");
-        return new Flag(name, key.value() + (nanos ? "ns" : ""), key);
     }
 
     /** The items of a list, and repeated feature gates, add up. */
     private static Flag merge(Flag earlier, Flag later) {
-        boolean list = later.name.equals("feature-gates")
+        boolean list = (later.source.syntax() == Syntax.FLAG && later.name.equals("feature-gates"))
                 || (later.source.syntax() == Syntax.KEY && later.name.matches("cipher-suites|.*-urls"));
         return list && earlier.source.syntax() == later.source.syntax() && !earlier.value.isEmpty()
                 ? new Flag(later.name, earlier.value + "," + later.value, later.source)

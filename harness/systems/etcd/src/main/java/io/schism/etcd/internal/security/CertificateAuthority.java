@@ -200,7 +200,7 @@ public final class CertificateAuthority {
             }
         }
 
-        private static String pem(String type, byte[] content) {
+        static String pem(String type, byte[] content) {
             StringWriter text = new StringWriter();
             try (PemWriter writer = new PemWriter(text)) {
                 writer.writeObject(new PemObject(type, content));

@@ -17,6 +17,7 @@ import io.schism.workloads.client.StoreException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,34 +52,49 @@ import shaded.schism.io.grpc.stub.MetadataUtils;
  * Enables authentication on a cluster that Schism has started, and adds a token to every later call.
  *
  * <p>Workloads act as a user without the root role, so that each member checks permissions as it applies an entry.
- * Administrative calls act as root. The tokens are JWTs that outlast the run, or {@link SimpleTokens}. Thread-safe.
+ * Administrative calls act as root. The tokens are JWTs that outlast the run, or {@link RenewedTokens}. Thread-safe.
  */
 public final class EtcdAuth {
     private static final String ROOT = "root";
     public static final String CLIENT = "client";
+    private static final Duration SIMPLE_TTL = Duration.ofSeconds(3);
+    private static final Duration OUTLASTING = Duration.ofDays(365);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private final String password = UUID.randomUUID().toString();
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
-    private final Map<InetSocketAddress, SimpleTokens> members = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, RenewedTokens> members = new ConcurrentHashMap<>();
     private final boolean simple;
+    private final String signMethod;
+    private final boolean cheapPasswords;
+
+    /** Empty for JWTs that outlast the run. */
+    private final Optional<TokenLifetime> lifetime;
+
     private volatile @Nullable Path signingKey;
     private volatile Optional<EventStream> events = Optional.empty();
 
     public EtcdAuth(Settings settings) {
         this.simple = settings.get(EtcdSettings.TOKENS) == EtcdSettings.Tokens.SIMPLE;
+        signMethod = settings.get(EtcdSettings.SIGN_METHOD);
+        cheapPasswords = !settings.all().containsKey(EtcdSettings.BCRYPT_COST)
+                && !settings.get(EtcdSettings.FLAG).contains("bcrypt-cost");
+        lifetime = Optional.of(settings.get(EtcdSettings.TOKEN_TTL))
+                .filter(Duration::isPositive)
+                .or(() -> Optional.of(SIMPLE_TTL).filter(_ -> simple))
+                .map(ttl -> new TokenLifetime(ttl, simple));
     }
 
-    /** Returns whether tokens expire during a run. */
-    public boolean expires() {
-        return simple;
+    /** Returns the age at which the token of an idle stream has expired; empty if tokens outlast the run. */
+    public Optional<Duration> streamAge() {
+        return lifetime.map(TokenLifetime::streamAge);
     }
 
     /** Adds the count of the tokens that expired under streams to the verdict of a run. */
     public void countIn(EventStream run) {
-        if (simple) {
+        if (lifetime.isPresent()) {
             run.addChecker(TokenExpired.class, new ExpiredTokens());
             events = Optional.of(run);
         }
@@ -86,8 +102,8 @@ public final class EtcdAuth {
 
     /** Writes the key that members sign tokens with, readable only by its owner. */
     public void writeTo(Path directory) {
-        signingKey = EtcdCertificates.write(
-                directory.toAbsolutePath().resolve("jwt.key"), UUID.randomUUID().toString());
+        signingKey =
+                EtcdCertificates.write(directory.toAbsolutePath().resolve("jwt.key"), SigningKeys.generate(signMethod));
     }
 
     /** Returns the file that every member needs. */
@@ -109,9 +125,16 @@ public final class EtcdAuth {
 
     /** Returns the flags of every member. */
     public List<String> flags() {
-        return simple
-                ? List.of("--auth-token=simple", "--auth-token-ttl=" + SimpleTokens.TTL.toSeconds(), "--bcrypt-cost=4")
-                : List.of("--auth-token=jwt,sign-method=HS256,ttl=8760h,priv-key=" + signingKey(), "--bcrypt-cost=4");
+        long ttl = lifetime.map(TokenLifetime::ttl).orElse(OUTLASTING).toSeconds();
+        List<String> flags = new ArrayList<>(
+                simple
+                        ? List.of("--auth-token=simple", "--auth-token-ttl=" + ttl)
+                        : List.of("--auth-token=jwt,sign-method=" + signMethod + ",ttl=" + ttl + "s,priv-key="
+                                + signingKey()));
+        if (cheapPasswords) {
+            flags.add("--bcrypt-cost=4");
+        }
+        return flags;
     }
 
     /**
@@ -178,6 +201,9 @@ public final class EtcdAuth {
                         RETRY_INTERVAL,
                         CALL_TIMEOUT.multipliedBy(3))
                 .orElseThrow(() -> new FaultException("no member issued a token for " + login.getName())));
+        if (!simple) {
+            members.values().forEach(RenewedTokens::adoptNewest);
+        }
     }
 
     private static Optional<AuthenticateResponse> authenticate(
@@ -218,13 +244,16 @@ public final class EtcdAuth {
 
     /** Returns what adds the tokens to the calls to a member. */
     public ClientInterceptor at(InetSocketAddress member) {
-        if (!simple) {
+        if (lifetime.isEmpty()) {
             return this::withJwt;
         }
         return members.computeIfAbsent(
                 member,
-                any -> new SimpleTokens(
-                        method -> login(needsRoot(method) ? ROOT : CLIENT), tokens, this::expiredUnder));
+                any -> new RenewedTokens(
+                        lifetime.get(),
+                        method -> login(needsRoot(method) ? ROOT : CLIENT),
+                        tokens,
+                        this::expiredUnder));
     }
 
     private void expiredUnder(Use use) {

@@ -133,7 +133,7 @@ public final class EtcdLogin implements ClientInterceptor {
         };
     }
 
-    private static boolean rejectsToken(Status status) {
+    static boolean rejectsToken(Status status) {
         return status.getCode() == Status.Code.UNAUTHENTICATED
                 || forgotToken(status)
                 || String.valueOf(status.getDescription()).endsWith("revision of auth store is old");

@@ -2,6 +2,7 @@ package io.schism.etcd.spi.settings;
 
 import io.schism.api.spi.system.Settings;
 import io.schism.api.spi.system.Upgrades;
+import io.schism.base.spi.input.Durations;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import java.time.Duration;
@@ -74,8 +75,27 @@ public final class EtcdSettings {
     public static final Parameter<Tokens> TOKENS = Parameter.choice(
             "tokens",
             Tokens.JWT,
-            "With `auth=on` in real time: JWTs that outlast the run, or etcd's default `simple` tokens with a TTL of 3 s, which expire under"
-                    + " open watches and keep-alive streams. Most local targeted runs and sweeps use `simple`.");
+            "With `auth=on` in real time: JWTs, or etcd's default `simple` tokens, which most local targeted runs and sweeps use.");
+    public static final Parameter<Duration> TOKEN_TTL = new Parameter<>(
+            "token-ttl",
+            "auto",
+            "With `auto`, JWTs outlast the run, and simple tokens expire after 3 s, under open streams.",
+            "auto, or whole seconds from 2s",
+            text -> text.equals("auto")
+                    ? Optional.of(Duration.ZERO)
+                    : Durations.parse(text).filter(ttl -> ttl.toNanosPart() == 0 && ttl.toSeconds() >= 2));
+    public static final Parameter<String> SIGN_METHOD = Parameter.choice(
+            "sign-method",
+            "HS256",
+            "Algorithm of JWTs.",
+            List.of(
+                    "HS256", "HS384", "HS512", "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384",
+                    "ES512", "EdDSA"),
+            method -> method);
+
+    /** The setting for the cost of a password's hash, which Schism lowers unless it is given. */
+    public static final String BCRYPT_COST = "etcd.bcrypt-cost";
+
     public static final Parameter<String> UPGRADE_TO = Parameter.text(
             Upgrades.TO,
             NEWEST,
@@ -153,6 +173,8 @@ public final class EtcdSettings {
             PEER_TLS,
             AUTH,
             TOKENS,
+            TOKEN_TTL,
+            SIGN_METHOD,
             UPGRADE_TO,
             CLIENT,
             KNOWN_BUGS,

@@ -8,7 +8,9 @@ import io.schism.api.spi.system.ConfigurationImport.Imported;
 import io.schism.api.spi.system.ConfigurationImport.Reader;
 import io.schism.api.spi.system.ConfigurationImport.Server;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.api.spi.system.KeyAccount;
 import io.schism.api.spi.system.KeyAccount.Fate;
+import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdSettings;
@@ -20,11 +22,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EtcdImportTest {
 
-    private static final Set<String> HELP = Set.of(
-            "quota-backend-bytes", "grpc-keepalive-timeout", "peer-auto-tls", "feature-gates", "socket-reuse-address");
+    private static final Set<String> HELP =
+            Set.of(("quota-backend-bytes grpc-keepalive-timeout peer-auto-tls feature-gates"
+                            + " socket-reuse-address cert-file auth-token auth-token-ttl bcrypt-cost compaction-batch-limit"
+                            + " auto-compaction-retention proxy proxy-dial-timeout raft-read-timeout snapshot-catchup-entries")
+                    .split(" ", -1));
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -33,14 +39,21 @@ class EtcdImportTest {
             --flag-of-a-fork=fast                                   | etcd.flag-of-a-fork=fast
             --v2-deprecation=write-only                             | flag=--v2-deprecation=write-only
             --feature-gates=A=true,B=false                          | etcd.A=true etcd.B=false
-            ETCD_QUOTA_BACKEND_BYTES=1 --quota-backend-bytes=2      | etcd.quota-backend-bytes=2
+            --quota-backend-bytes=1 --quota-backend-bytes=2         | etcd.quota-backend-bytes=2
+            Quota-Backend-Bytes=3                                   | etcd.quota-backend-bytes=3
+            grpc-keepalive-timeout=500                              | etcd.grpc-keepalive-timeout=500ns
+            grpc-keepalive-timeout=5.0E9                            | etcd.grpc-keepalive-timeout=5000000000ns
+            election-timeout=2000                                   | election-timeout=2000ms
             grpc-keepalive-timeout=20000000000                      | etcd.grpc-keepalive-timeout=20000000000ns
             --cert-file=/a --listen-client-urls=https://a:1         | tls=server peer-tls=none
             --cert-file=/a --trusted-ca-file=/b --peer-cert-file=/c | tls=mutual
             reuse-address=true                                      | etcd.socket-reuse-address=true
             peer-transport-security.auto-tls=true                   | peer-tls=auto
             --peer-cert-file=/a --peer-cert-allowed-cn=corp         | peer-tls=mutual etcd.peer-cert-allowed-cn=member
-            --auth-token=jwt,priv-key=/a,sign-method=RS256          | auth=on tokens=jwt
+            --auth-token=jwt,priv-key=/a,sign-method=RS256          | auth=on tokens=jwt sign-method=RS256 token-ttl=5m
+            --auth-token=jwt,priv-key=/a,sign-method=ES384,ttl=10m  | sign-method=ES384 token-ttl=10m
+            ETCD_ROOT_PASSWORD=a                                    | auth=on tokens=simple token-ttl=5m
+            ETCD_ROOT_PASSWORD=a --auth-token-ttl=30 --bcrypt-cost=6 | token-ttl=30s etcd.bcrypt-cost=6
             --cipher-suites=TLS_ECDHE_RSA_A,TLS_ECDHE_ECDSA_A       | etcd.cipher-suites=TLS_ECDHE_ECDSA_A
             """)
     void takesSettings(String keys, String expected) {
@@ -74,14 +87,61 @@ class EtcdImportTest {
                 .containsEntry("flag", "--a=x-y --b=2");
     }
 
-    @Test
-    void namesLimitsAndOmittedFlagsAsDropped() {
-        Imported imported =
-                imported("resources.limits.memory=1Gi --enable-v2=true", Map.of("omit-flags", "enable-v2"), false);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=true",
+                "experimental-compaction-batch-limit=10",
+                "experimental-snapshot-catch-up-entries=10",
+                "ETCD_Quota_Backend_Bytes=1",
+                "ETCD_QUOTA_BACKEND_BYTES=",
+                "ETCDCTL_API=3",
+                "cert-file=/a",
+                "peer-auto-tls=true",
+                "raft-read-timeout=5",
+                "ETCD_PROXY_DIAL_TIMEOUT=1000"
+            })
+    void leavesOffWhatEtcdWouldIgnore(String key) {
+        Imported imported = imported(key, Map.of(), false);
 
-        assertThat(imported.account().subjects(Fate.TAKEN)).isEmpty();
-        assertThat(imported.account().byReason(Fate.DROPPED).values())
-                .containsExactlyInAnyOrder(List.of("resources.limits.memory"), List.of("enable-v2"));
+        assertThat(imported.settings()).isEqualTo(imported("", Map.of(), false).settings());
+        assertThat(imported.account().subjects(Fate.IGNORED)).containsExactly(key.split("=", -1)[0]);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ETCD_QUOTA_BACKEND_BYTES=1 --quota-backend-bytes=2 | has both --quota-backend-bytes and ETCD_QUOTA_BACKEND_BYTES
+            grpc-keepalive-timeout=5s                          | write a number of nanoseconds
+            """)
+    void refusesWhatStopsEtcd(String keys, String message) {
+        assertThatThrownBy(() -> imported(keys, Map.of(), false))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --auth-token=jwt,priv-key=/a,sign-method=RS256,ttl=1s | auth-token
+            --auth-token=jwt,priv-key=/a,sign-method=$METHOD      | auth-token
+            --auth-token=jwt,pub-key=/a,sign-method=RS256         | auth-token
+            --wal-dir=/wal                                        | wal-dir
+            --listen-client-http-urls=https://127.0.0.1:2382      | listen-client-http-urls
+            --enable-v2=true                                      | enable-v2
+            """)
+    void dropsWhatItCannotKeep(String key, String name) {
+        KeyAccount account =
+                imported(key, Map.of("omit-flags", "enable-v2"), false).account();
+
+        assertThat(account.subjects(Fate.DROPPED)).containsExactly(name);
+        assertThat(account.subjects(Fate.REPLACED)).isEmpty();
+        assertThat(account.subjects(Fate.TAKEN)).isEmpty();
+    }
+
+    @Test
+    void keepsTheLifetimeOfTokensIfTheUserEnablesAuthentication() {
+        assertThat(imported("--auth-token-ttl=30", Map.of("auth", "on"), false).settings())
+                .containsEntry("tokens", "simple")
+                .containsEntry("token-ttl", "30s");
     }
 
     @Test
@@ -102,7 +162,7 @@ class EtcdImportTest {
                         .byReason(Fate.REPLACED))
                 .containsKey("etcd 3.7.4 rejects it, and needs --feature-gates=InitialCorruptCheck=true");
         assertThat(imported("ETCD_ENABLE_V2=true", Map.of(), false).account().byReason(Fate.IGNORED))
-                .containsEntry("no setting of etcd 3.7.4", List.of("ETCD_ENABLE_V2"));
+                .containsEntry("etcd 3.7.4 does not read it", List.of("ETCD_ENABLE_V2"));
     }
 
     private static Imported imported(String words, Map<String, String> given, boolean lockStep) {

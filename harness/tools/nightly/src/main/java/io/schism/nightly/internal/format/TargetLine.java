@@ -19,11 +19,15 @@ public record TargetLine(
         @Omissible String software,
         @Omissible Map<String, String> causes,
         @Omissible Map<String, Object> lockStep,
-        @Omissible List<Origin> origins) {
+        @Omissible List<Origin> origins,
+        @Omissible List<Dropped> dropped) {
     public static final StoredFormat<TargetLine> FORMAT = StoredFormat.of(TargetLine.class);
 
     /** Where the user has written a setting. */
     public record Origin(String id, String part, String otherwise, String spelling, String file) {}
+
+    /** A part of the user's configuration that the runs lack. */
+    public record Dropped(String name, String cause, String reason) {}
 
     /** The tested build and its reference. */
     public record Builds(

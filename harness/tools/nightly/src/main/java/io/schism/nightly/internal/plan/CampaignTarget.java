@@ -25,6 +25,7 @@ import io.schism.nightly.internal.store.RunRequest;
 import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
@@ -61,6 +62,7 @@ import java.util.stream.Stream;
  *     builds
  * @param lockStep the keys of a test that select the target in lock-step; empty if they are among the options
  * @param origins where the user has written its settings; empty in the files of early builds
+ * @param dropped the parts of the user's configuration that its runs lack
  */
 public record CampaignTarget(
         String name,
@@ -74,7 +76,8 @@ public record CampaignTarget(
         String software,
         Map<String, Cause> causes,
         Map<String, Object> lockStep,
-        List<SettingOrigin> origins) {
+        List<SettingOrigin> origins,
+        List<ScopeItem> dropped) {
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     public static final String NOT_SELECTED = "not selected in nightly.yaml";
 
@@ -92,6 +95,7 @@ public record CampaignTarget(
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
         origins = List.copyOf(origins);
+        dropped = List.copyOf(dropped);
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
         causes = Collections.unmodifiableMap(new TreeMap<>(causes));
         lockStep = Collections.unmodifiableMap(new TreeMap<>(lockStep));
@@ -116,7 +120,8 @@ public record CampaignTarget(
                 software,
                 causes,
                 lockStep,
-                origins);
+                origins,
+                dropped);
     }
 
     /** Returns the target that has a name, in real time or in lock-step. */
@@ -185,7 +190,8 @@ public record CampaignTarget(
                 software,
                 causes,
                 lockStep,
-                origins);
+                origins,
+                dropped);
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {
@@ -325,7 +331,7 @@ public record CampaignTarget(
                 .orElse("");
     }
 
-    CampaignTarget withOrigins(List<SettingOrigin> found) {
+    CampaignTarget withOrigins(List<SettingOrigin> found, List<ScopeItem> lacking) {
         return new CampaignTarget(
                 name,
                 options,
@@ -338,7 +344,8 @@ public record CampaignTarget(
                 software,
                 causes,
                 lockStep,
-                found);
+                found,
+                lacking);
     }
 
     /** Returns a copy that is explored with other keys than its options. */
@@ -355,7 +362,8 @@ public record CampaignTarget(
                 software,
                 causes,
                 keys.toMap(),
-                origins);
+                origins,
+                dropped);
     }
 
     /** Returns the keys that select the target in lock-step, among others. */
@@ -390,7 +398,7 @@ public record CampaignTarget(
         reasons.put(what, reason);
         return new CampaignTarget(
                 name, options, workloads, faults, weight, reasons, explored, builds, software, causes, lockStep,
-                origins);
+                origins, dropped);
     }
 
     /**

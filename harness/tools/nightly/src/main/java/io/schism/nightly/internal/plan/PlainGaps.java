@@ -145,6 +145,7 @@ final class PlainGaps {
 
     private List<String> clauses() {
         List<String> clauses = new ArrayList<>();
+        ScopeText.configuration(scope).ifPresent(clauses::add);
         deviation().ifPresent(clauses::add);
         // A search has faults and requests of its own.
         String where = searched ? " in real time" : "";

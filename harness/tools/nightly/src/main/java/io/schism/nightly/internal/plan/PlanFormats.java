@@ -8,6 +8,7 @@ import io.schism.nightly.internal.format.TargetLine;
 import io.schism.nightly.internal.store.StoredTests;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.ScopeItem;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -60,6 +61,12 @@ public final class PlanFormats {
                 target.lockStep(),
                 target.origins().stream()
                         .map(it -> new TargetLine.Origin(it.id(), it.part(), it.otherwise(), it.spelling(), it.file()))
+                        .toList(),
+                target.dropped().stream()
+                        .map(it -> new TargetLine.Dropped(
+                                it.id(),
+                                it.cause().id(),
+                                it.omission().map(Omission::detail).orElse("")))
                         .toList());
     }
 
@@ -126,6 +133,13 @@ public final class PlanFormats {
                 line.lockStep(),
                 line.origins().stream()
                         .map(it -> new SettingOrigin(it.id(), it.part(), it.otherwise(), it.spelling(), it.file()))
+                        .toList(),
+                line.dropped().stream()
+                        .map(it -> ScopeItem.leftOut(
+                                ScopeItem.Kind.CONFIGURATION,
+                                it.name(),
+                                StoredFormat.constant(Omission.Cause.class, it.cause()),
+                                it.reason()))
                         .toList());
     }
 

@@ -55,7 +55,8 @@ public final class ScopeAssembler {
                 targets.stream().filter(CampaignTarget::usable).toList();
         Scope scope = TargetScope.sum(matrix.plugins().faults(), targets, runs, matrix.faults());
         for (CampaignTarget target : usable) {
-            scope = scope.plus(CanaryResult.scope(target.name(), target.exploredAs(), runs));
+            scope = scope.plus(CanaryResult.scope(target.name(), target.exploredAs(), runs))
+                    .plus(new Scope(target.dropped()).on(target.name()));
         }
         List<ScopeItem> unmet = usable.stream()
                 .flatMap(target -> matrix.requirements().unmet(matrix.plugins(), target, runs).stream())

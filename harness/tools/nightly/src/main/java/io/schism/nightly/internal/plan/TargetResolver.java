@@ -28,6 +28,7 @@ import io.schism.nightly.internal.assess.TargetNames;
 import io.schism.nightly.internal.plan.Matrix.Entry;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -195,7 +196,7 @@ public final class TargetResolver {
                                     .withOptional(TestKey.BINARY, program)
                                     .overriddenBy(matrix.common()),
                             1);
-                    targets.add(withOrigins(probe ? probed(entry) : unprobed(entry), entry, List.of()));
+                    targets.add(withOrigins(probe ? probed(entry) : unprobed(entry), entry, List.of(), List.of()));
                 } catch (EnvironmentException missing) {
                     progress.accept("skipped " + system.name()
                             + program.map(" "::concat).orElse("") + ", " + environment + ": " + missing.getMessage());
@@ -209,11 +210,11 @@ public final class TargetResolver {
         Entry entry = matrix.targets().get(index);
         if (!entry.test().has(TestKey.FROM)) {
             CampaignTarget target = probedWithReference(entry.test(), () -> entry.test(), entry);
-            return withOrigins(target, entry, composeOrigins(target.options()));
+            return withOrigins(target, entry, composeOrigins(target.options()), List.of());
         }
         FromTarget file = new FromTarget(matrix, index);
         CampaignTarget target = probedWithReference(file.written(), () -> file.resolve(progress), entry);
-        return file.explored(withOrigins(target, entry, file.origins(target)), progress);
+        return file.explored(withOrigins(target, entry, file.origins(target), file.dropped(target)), progress);
     }
 
     private List<SettingOrigin> composeOrigins(TestSpec test) {
@@ -221,7 +222,8 @@ public final class TargetResolver {
     }
 
     /** Adds the origins of the settings that no file of the deployment has: the matrix, an option, or Schism. */
-    private CampaignTarget withOrigins(CampaignTarget target, Entry entry, List<SettingOrigin> deployed) {
+    private CampaignTarget withOrigins(
+            CampaignTarget target, Entry entry, List<SettingOrigin> deployed, List<ScopeItem> dropped) {
         List<SettingOrigin> origins = new ArrayList<>(deployed);
         target.options().get(TestKey.SET).forEach((name, value) -> {
             boolean ofFile = deployed.stream().anyMatch(origin -> origin.isOf(name));
@@ -234,7 +236,7 @@ public final class TargetResolver {
                 origins.add(SettingOrigin.derived(name));
             }
         });
-        return target.withOrigins(origins);
+        return target.withOrigins(origins, dropped);
     }
 
     /** Asks the reference first, because the answer can change the tested image and the settings. */
@@ -410,6 +412,7 @@ public final class TargetResolver {
                 software,
                 causes,
                 Map.of(),
+                List.of(),
                 List.of());
     }
 

@@ -163,6 +163,7 @@ public final class SimulatedCampaign {
                 "",
                 causes,
                 Map.of(),
+                List.of(),
                 List.of());
         Campaign campaign = new Campaign(
                 PLUGINS,

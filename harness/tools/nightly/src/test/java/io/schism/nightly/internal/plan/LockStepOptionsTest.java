@@ -26,6 +26,7 @@ class LockStepOptionsTest {
                     "etcd 3.7.5",
                     Map.of(),
                     Map.of(),
+                    List.of(),
                     List.of())
             .exploredWith(IN_LOCK_STEP);
 

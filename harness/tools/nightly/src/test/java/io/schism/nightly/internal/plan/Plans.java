@@ -56,6 +56,7 @@ public final class Plans {
                 "",
                 Map.of(),
                 Map.of(),
+                List.of(),
                 List.of());
     }
 }

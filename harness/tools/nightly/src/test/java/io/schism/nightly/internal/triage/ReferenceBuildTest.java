@@ -49,6 +49,7 @@ class ReferenceBuildTest {
                 "",
                 Map.of(),
                 Map.of(),
+                List.of(),
                 List.of());
 
         List<KnownBug> bugs = new ReferenceBuild(target, BugCatalog.of(Plugins.installed()))

@@ -39,7 +39,7 @@ import shaded.schism.io.grpc.stub.ServerCalls;
 import shaded.schism.io.grpc.stub.StreamObserver;
 
 /** Uses a member that issues tokens, and checks the token of a stream for each keep-alive. */
-class SimpleTokensTest {
+class RenewedTokensTest {
     private final Set<String> known = ConcurrentHashMap.newKeySet();
     private final Map<String, String> newest = new ConcurrentHashMap<>(Map.of("client", "first", "root", "root"));
     private final List<Use> expired = new CopyOnWriteArrayList<>();
@@ -51,14 +51,15 @@ class SimpleTokensTest {
             Duration.ofSeconds(30),
             EtcdErrors::kindOf,
             Optional.empty(),
-            new SimpleTokens(
+            new RenewedTokens(
+                    new TokenLifetime(Duration.ofSeconds(3), true),
                     method -> AuthenticateRequest.newBuilder()
                             .setName(method.equals(LeaseGrpc.getLeaseGrantMethod()) ? "root" : "client")
                             .build(),
                     newest,
                     expired::add));
 
-    SimpleTokensTest() throws IOException {}
+    RenewedTokensTest() throws IOException {}
 
     @AfterEach
     void stop() {

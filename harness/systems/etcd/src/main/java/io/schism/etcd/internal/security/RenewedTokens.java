@@ -27,21 +27,13 @@ import shaded.schism.io.grpc.stub.ClientCalls;
 import shaded.schism.io.grpc.stub.StreamObserver;
 
 /**
- * Adds etcd's simple tokens to the calls to one member. Every use restarts a token's TTL, so it expires only if calls
- * move on to a new one. They do so every few seconds, while open streams keep theirs. A user's current token is
- * kept in use, because a rare call, such as that of a fault, must not depend on a quick login. Thread-safe.
+ * Adds tokens that expire to the calls to one member. Calls move on to a new token before the old one ends, while open
+ * streams keep theirs. Every use restarts the TTL of a simple token, so only then does it expire. A user's current
+ * token is kept valid, because a rare call, such as that of a fault, must not depend on a quick login. Thread-safe.
  */
-public final class SimpleTokens implements ClientInterceptor {
-    static final Duration TTL = Duration.ofSeconds(3);
-
-    /** For how long new calls use a token. */
-    private static final Duration TURN = Duration.ofSeconds(2);
-
-    /** When an unused token is gone: a member looks for expired ones every second. */
-    private static final Duration GONE = TTL.plusMillis(1_500);
-
-    /** The age at which an idle stream's token has expired. */
-    public static final Duration STREAM_AGE = TURN.plus(GONE);
+final class RenewedTokens implements ClientInterceptor {
+    /** For how long a member is assumed to know a token that it has accepted. It may restart at any time. */
+    private static final Duration TRUST = Duration.ofSeconds(2);
 
     /** For how long calls wait for a login. It needs a quorum, which they may not. */
     private static final Duration LOGIN_WAIT = Duration.ofMillis(500);
@@ -49,19 +41,21 @@ public final class SimpleTokens implements ClientInterceptor {
     /** For how long a current token may be unused. */
     private static final Duration IDLE = Duration.ofSeconds(1);
 
+    private final TokenLifetime lifetime;
     private final Function<MethodDescriptor<?, ?>, AuthenticateRequest> users;
     private final Map<String, String> newest;
     private final Consumer<Use> expired;
     private final Map<String, Login> logins = new ConcurrentHashMap<>();
 
-    private static final class Token {
+    private final class Token {
         final String text;
-        final Deadline turn = Deadline.after(TURN);
+        final Deadline turn = Deadline.after(lifetime.turn());
+        final Deadline certain = Deadline.after(lifetime.certain());
 
         /** Until when the member is assumed to know the token. */
         volatile Deadline trusted;
 
-        volatile Deadline gone = Deadline.after(GONE);
+        volatile Deadline gone = Deadline.after(lifetime.gone());
         volatile Deadline idle = Deadline.after(IDLE);
         volatile boolean rejected;
 
@@ -71,8 +65,14 @@ public final class SimpleTokens implements ClientInterceptor {
         }
 
         void use() {
-            gone = Deadline.after(GONE);
+            if (lifetime.sliding()) {
+                gone = Deadline.after(lifetime.gone());
+            }
             idle = Deadline.after(IDLE);
+        }
+
+        boolean isDoubtful() {
+            return rejected || trusted.passed() || (!lifetime.sliding() && certain.passed());
         }
     }
 
@@ -82,10 +82,12 @@ public final class SimpleTokens implements ClientInterceptor {
      * @param newest maps each user to the last token that any member has issued; empty until authentication is enabled
      * @param expired is called once for each call or open stream whose token the member has rejected
      */
-    SimpleTokens(
+    RenewedTokens(
+            TokenLifetime lifetime,
             Function<MethodDescriptor<?, ?>, AuthenticateRequest> users,
             Map<String, String> newest,
             Consumer<Use> expired) {
+        this.lifetime = lifetime;
         this.users = users;
         this.newest = newest;
         this.expired = expired;
@@ -100,7 +102,7 @@ public final class SimpleTokens implements ClientInterceptor {
         Token token =
                 logins.computeIfAbsent(user.getName(), any -> new Login(user)).token(next);
         token.use();
-        logins.values().forEach(login -> login.keepInUse(next));
+        logins.values().forEach(login -> login.keepValid(next));
         Use stream = WatchGrpc.SERVICE_NAME.equals(method.getServiceName()) ? Use.WATCH : Use.KEEP_ALIVE;
         AtomicBoolean served = new AtomicBoolean();
         AtomicBoolean settled = new AtomicBoolean();
@@ -115,18 +117,26 @@ public final class SimpleTokens implements ClientInterceptor {
                 () -> {
                     served.set(method.getType() == MethodDescriptor.MethodType.BIDI_STREAMING);
                     if (served.get() && !settled.get() && token.gone.passed()) {
+                        token.gone = Deadline.after(lifetime.gone());
                         probe(token, next, count);
                     }
                 },
                 status -> {
                     if (status.isOk()) {
-                        token.trusted = Deadline.after(TURN);
+                        token.trusted = Deadline.after(TRUST);
                     } else if (EtcdLogin.forgotToken(status)) {
                         count.run();
+                        distrust(token);
+                    } else if (EtcdLogin.rejectsToken(status)) {
                         distrust(token);
                     }
                     settled.set(true);
                 });
+    }
+
+    /** Moves on to the newest tokens, after a change of users or roles has made the JWTs outdated. */
+    void adoptNewest() {
+        logins.values().forEach(Login::adoptNewest);
     }
 
     /** A member that rejects a current token may have restarted, and then knows none. */
@@ -137,7 +147,7 @@ public final class SimpleTokens implements ClientInterceptor {
         }
     }
 
-    /** Asks the member whether a token has expired. If not, that restarts its TTL. */
+    /** Asks the member whether a token has expired. If not, that restarts the TTL of a simple token. */
     private static void probe(Token token, Channel member, Runnable ifExpired) {
         token.use();
         RangeRequest read = RangeRequest.newBuilder()
@@ -178,7 +188,7 @@ public final class SimpleTokens implements ClientInterceptor {
         /** Logs in again in the background, and waits for that only if the member may not know the current token. */
         Token token(Channel member) {
             Token current = token;
-            if (current.rejected || current.trusted.passed()) {
+            if (current.isDoubtful()) {
                 var _ = logIn(member).join();
             } else if (current.turn.passed()) {
                 var _ = logIn(member);
@@ -186,9 +196,19 @@ public final class SimpleTokens implements ClientInterceptor {
             return token;
         }
 
-        void keepInUse(Channel member) {
+        void adoptNewest() {
+            token = new Token(newest.getOrDefault(user.getName(), ""), Duration.ZERO);
+        }
+
+        void keepValid(Channel member) {
             Token current = token;
-            if (current.idle.passed()) {
+            if (!current.idle.passed()) {
+                return;
+            }
+            if (!lifetime.sliding() && current.turn.passed()) {
+                current.use();
+                var _ = logIn(member);
+            } else {
                 probe(current, member, () -> {
                     distrust(current);
                     var _ = logIn(member);
@@ -200,7 +220,7 @@ public final class SimpleTokens implements ClientInterceptor {
             if (!retry.passed()) {
                 return pending;
             }
-            retry = Deadline.after(TURN);
+            retry = Deadline.after(TRUST);
             CompletableFuture<Boolean> done = new CompletableFuture<Boolean>()
                     .completeOnTimeout(false, LOGIN_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             pending = done;
@@ -209,7 +229,7 @@ public final class SimpleTokens implements ClientInterceptor {
                         @Override
                         public void onNext(AuthenticateResponse response) {
                             newest.put(user.getName(), response.getToken());
-                            token = new Token(response.getToken(), TURN);
+                            token = new Token(response.getToken(), TRUST);
                         }
 
                         // A learner issues no tokens, but knows those of other members. An isolated member does not,
@@ -217,7 +237,7 @@ public final class SimpleTokens implements ClientInterceptor {
                         @Override
                         public void onError(Throwable failure) {
                             if (token.rejected) {
-                                token = new Token(newest.getOrDefault(user.getName(), ""), Duration.ZERO);
+                                adoptNewest();
                             }
                             onCompleted();
                         }
