@@ -32,6 +32,8 @@ public final class PropertiesFile {
     private static final Pattern NAME =
             Pattern.compile("(?=.*\\.)[^\"'+/]{1,200}|[a-z][a-z0-9_-]{0,40}|[A-Z][A-Z0-9_]{0,60}");
 
+    private static final Pattern STATEMENT = Pattern.compile("(?m)^[ \\t]*+(?:\\{[{%]|<%)");
+
     private PropertiesFile() {}
 
     /** Returns the system whose server the text configures, among those that implement {@link PropertiesImport}. */
@@ -57,6 +59,9 @@ public final class PropertiesFile {
      */
     static Deployed read(Path file, String text, PropertiesImport system) {
         ConfigurationParser.require(InputLimit.CONFIGURATION_LENGTH, text.length());
+        if (STATEMENT.matcher(text).find()) {
+            throw new UsageException("is a template that may add or omit properties; pass the file that it renders");
+        }
         Map<String, String> properties = new LinkedHashMap<>();
         load(text, (key, value) -> properties.put(NAME.matcher(key).matches() ? key : "a malformed line", value));
         ConfigurationParser.require(InputLimit.CONFIGURATION_KEYS, properties.size());

@@ -9,6 +9,7 @@ import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.client.UserCalls;
 import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.system.LoggedSettings;
 import io.schism.api.spi.system.Upgrades;
 import io.schism.api.spi.tap.WireProtocol;
 import io.schism.api.spi.tap.WireProtocolSource;
@@ -30,6 +31,7 @@ import io.schism.kraft.internal.client.ControllerApi;
 import io.schism.kraft.internal.client.ControllerApi.Quorum;
 import io.schism.kraft.internal.client.ControllerConnection;
 import io.schism.kraft.internal.client.SubscriptionSets;
+import io.schism.kraft.internal.configuration.LoggedProperties;
 import io.schism.kraft.internal.node.ControllerLauncher;
 import io.schism.kraft.internal.node.KraftSettings;
 import io.schism.kraft.internal.node.QuorumTimeouts;
@@ -54,6 +56,7 @@ final class KraftSystem
         implements Database,
                 Leadership,
                 Lifecycle,
+                LoggedSettings,
                 ElectionTimeout,
                 NodeRequirements,
                 DataLayout,
@@ -160,6 +163,24 @@ final class KraftSystem
                 environment.nodes().size(),
                 () -> leaders(environment, timeout).values().stream().max(Comparator.comparingInt(Quorum::epoch)),
                 timeout);
+    }
+
+    /** A secret and the value of a config provider are both references. */
+    @Override
+    public Map<String, String> intendedSettings() {
+        Map<String, String> intended = Secrets.seal(settings.properties());
+        intended.values().removeIf(value -> value.contains("${"));
+        return intended;
+    }
+
+    @Override
+    public Map<String, String> loggedSettings(List<String> log) {
+        return LoggedProperties.of(log);
+    }
+
+    @Override
+    public boolean isSameValue(String intended, String logged) {
+        return LoggedProperties.isSame(intended, logged);
     }
 
     @Override

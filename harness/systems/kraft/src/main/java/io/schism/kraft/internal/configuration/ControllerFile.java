@@ -40,7 +40,7 @@ public record ControllerFile(List<Assignment> keys) {
         Set<Long> ids = new HashSet<>();
         for (String voter : list(VOTERS)) {
             // A variable may stand for a host, but also for any number of voters.
-            if (voter.matches("\\d{1,10}@.+:.+")) {
+            if (voter.matches("\\d{1,10}@[^@]+:[^@]+")) {
                 ids.add(Long.valueOf(voter.substring(0, voter.indexOf('@'))));
             } else if (find(VOTERS).filter(Assignment::resolved).isEmpty()) {
                 return Optional.empty();
