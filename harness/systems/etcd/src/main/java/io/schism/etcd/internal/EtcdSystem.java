@@ -480,7 +480,7 @@ public final class EtcdSystem
                 etcdOperator(environment).downgradeCancelled(response);
             }
         });
-        return new EtcdUpgrades(operator, roster, downgrade, release, settings.get(EtcdSettings.UPGRADE_TO));
+        return new EtcdUpgrades(operator, roster, downgrade, release, settings);
     }
 
     @Override

@@ -76,6 +76,19 @@ public final class EtcdUpgradePath {
                 omitted.isEmpty() ? Map.of() : Map.of(EtcdSettings.OMIT_FLAGS.name(), withGiven(omitted, settings)));
     }
 
+    /** Returns why members with these settings would not start on a release. Runs it if they have flags of their own. */
+    static Optional<String> refusal(EtcdRelease release, Settings settings) {
+        List<EtcdArgument> unusable = EtcdFlags.asWritten(settings).isEmpty()
+                ? List.of()
+                : rejected(EtcdArgument.parse(EtcdFlags.ofSettings(release.version(), settings)), release);
+        return unusable.isEmpty()
+                ? Optional.empty()
+                : Optional.of("etcd " + release.version().text() + " rejects "
+                        + String.join(" and ", unusable.stream().map(EtcdArgument::label).toList())
+                        + "; to upgrade without, add --set omit-flags="
+                        + withGiven(new TreeSet<>(unusable.stream().map(EtcdArgument::name).toList()), settings));
+    }
+
     /** Returns the one of the flags that are passed to a version which stands for a rejected one; may be empty. */
     private static String replacement(EtcdArgument flag, EtcdVersion version, List<EtcdArgument> passed) {
         return EtcdFlags.respelled(version, flag)

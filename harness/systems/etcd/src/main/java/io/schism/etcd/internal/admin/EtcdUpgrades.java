@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.admin;
 
+import io.schism.api.spi.system.Settings;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.admin.OperatorClient;
@@ -27,7 +28,7 @@ public final class EtcdUpgrades implements UpgradeControl.Steps {
     private final EtcdRoster roster;
     private final EtcdDowngrade downgrade;
     private final EtcdRelease initial;
-    private final String selector;
+    private final Settings settings;
     private @Nullable Target target;
     private volatile boolean downgrading;
 
@@ -37,27 +38,24 @@ public final class EtcdUpgrades implements UpgradeControl.Steps {
     /** The release to change to, or else why there is none. */
     private record Target(Optional<EtcdRelease> release, String missing) {}
 
-    /**
-     * Creates the steps without looking for the target.
-     *
-     * @param selector a version, a path, an image if the initial release is in one, or {@link EtcdSettings#NEWEST}
-     */
+    /** Creates the steps without looking for the target. */
     public EtcdUpgrades(
             OperatorClient<PinnedChannel> operator,
             EtcdRoster roster,
             EtcdDowngrade downgrade,
             EtcdRelease initial,
-            String selector) {
+            Settings settings) {
         this.operator = operator;
         this.roster = roster;
         this.downgrade = downgrade;
         this.initial = initial;
-        this.selector = selector;
+        this.settings = settings;
     }
 
     /**
      * Returns the target release, or empty if {@link EtcdSettings#NEWEST} finds none.
      *
+     * @param selector a version, a path, an image if the initial release is in one, or {@link EtcdSettings#NEWEST}
      * @throws EnvironmentException if an explicitly requested release is missing
      */
     public static Optional<EtcdRelease> target(EtcdRelease old, String selector) {
@@ -72,9 +70,12 @@ public final class EtcdUpgrades implements UpgradeControl.Steps {
 
     private synchronized Target target() {
         if (target == null) {
+            String selector = settings.get(EtcdSettings.UPGRADE_TO);
             try {
-                target = new Target(
-                        target(initial, selector),
+                Optional<EtcdRelease> found = target(initial, selector);
+                Optional<String> refusal = found.flatMap(release -> EtcdUpgradePath.refusal(release, settings));
+                target = refusal.isPresent() ? new Target(Optional.empty(), refusal.get()) : new Target(
+                        found,
                         "there is no release to upgrade etcd "
                                 + initial.version().text() + " to in "
                                 + EtcdReleases.ofThisMachine().directory() + "; "
