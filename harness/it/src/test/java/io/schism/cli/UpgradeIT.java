@@ -103,6 +103,20 @@ class UpgradeIT {
     }
 
     @Test
+    void refusesReleaseThatRejectsAFlagOfTheTest() throws Exception {
+        ForkedJvm.Result result = run(
+                Map.of(),
+                "--system=etcd",
+                "--binary=" + NeedsEtcd.program("3.5"),
+                "--set=upgrade-to=" + NeedsEtcd.program("3.6"),
+                "--set=etcd.enable-v2=true",
+                "--faults=upgrade");
+
+        assertThat(result.output()).contains("rejects --enable-v2", "add --set omit-flags=enable-v2");
+        assertThat(result.exit()).isEqualTo(64);
+    }
+
+    @Test
     void upgradesLocalKafka() throws Exception {
         ForkedJvm.Result result = run(
                 Map.of(), "--system=kraft", "--binary=4.2.2", "--set=upgrade-to=4.4.0", UpgradePlan.option(directory));

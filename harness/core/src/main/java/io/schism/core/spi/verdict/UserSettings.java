@@ -28,7 +28,7 @@ public final class UserSettings {
     private final Set<String> chosen;
     private final boolean choseNodes;
     private final Map<String, String> defaults = new HashMap<>();
-    private final Map<String, String> upstreamDefaults;
+    private final Map<String, String> upstreamDefaults = new HashMap<>();
     private final Set<String> timeouts;
     private final Set<String> snapshotIntervals;
 
@@ -45,7 +45,8 @@ public final class UserSettings {
         this.chosen = Set.copyOf(chosen);
         this.choseNodes = choseNodes;
         parameters.forEach(parameter -> defaults.put(parameter.name(), parameter.canonical(parameter.defaultValue())));
-        upstreamDefaults = VariedSettings.of(system).upstreamDefaults();
+        upstreamDefaults.putAll(VariedSettings.of(system).upstreamDefaults());
+        upstreamDefaults.putAll(TestDefaults.of(system).asReleasedSettings());
         timeouts = TestDefaults.of(system)
                 .shortTimeoutSettings(Duration.ofSeconds(1))
                 .keySet();
