@@ -84,9 +84,15 @@ public final class EtcdUpgradePath {
         return unusable.isEmpty()
                 ? Optional.empty()
                 : Optional.of("etcd " + release.version().text() + " rejects "
-                        + String.join(" and ", unusable.stream().map(EtcdArgument::label).toList())
+                        + String.join(
+                                " and ",
+                                unusable.stream().map(EtcdArgument::label).toList())
                         + "; to upgrade without, add --set omit-flags="
-                        + withGiven(new TreeSet<>(unusable.stream().map(EtcdArgument::name).toList()), settings));
+                        + withGiven(
+                                new TreeSet<>(unusable.stream()
+                                        .map(EtcdArgument::name)
+                                        .toList()),
+                                settings));
     }
 
     /** Returns the one of the flags that are passed to a version which stands for a rejected one; may be empty. */

@@ -1,9 +1,9 @@
 package io.schism.etcd.internal.admin;
 
-import io.schism.api.spi.system.Settings;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.admin.OperatorClient;
+import io.schism.api.spi.system.Settings;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.release.EtcdReleases;
 import io.schism.etcd.spi.client.EtcdMembers;
@@ -74,14 +74,17 @@ public final class EtcdUpgrades implements UpgradeControl.Steps {
             try {
                 Optional<EtcdRelease> found = target(initial, selector);
                 Optional<String> refusal = found.flatMap(release -> EtcdUpgradePath.refusal(release, settings));
-                target = refusal.isPresent() ? new Target(Optional.empty(), refusal.get()) : new Target(
-                        found,
-                        "there is no release to upgrade etcd "
-                                + initial.version().text() + " to in "
-                                + EtcdReleases.ofThisMachine().directory() + "; "
-                                + EtcdReleases.installHint(initial.version().major() + "."
-                                        + (initial.version().minor() + 1))
-                                + ", or give --set upgrade-to=PATH");
+                target = refusal.isPresent()
+                        ? new Target(Optional.empty(), refusal.get())
+                        : new Target(
+                                found,
+                                "there is no release to upgrade etcd "
+                                        + initial.version().text() + " to in "
+                                        + EtcdReleases.ofThisMachine().directory() + "; "
+                                        + EtcdReleases.installHint(
+                                                initial.version().major() + "."
+                                                        + (initial.version().minor() + 1))
+                                        + ", or give --set upgrade-to=PATH");
             } catch (EnvironmentException e) {
                 target = new Target(Optional.empty(), "--set upgrade-to=" + selector + ": " + e.getMessage());
             }
