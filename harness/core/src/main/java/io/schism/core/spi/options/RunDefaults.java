@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Completes a test with the defaults that depend on its system, its workload and its environment. */
 record RunDefaults(
@@ -60,7 +61,7 @@ record RunDefaults(
         boolean external = test.has(TestKey.ENDPOINTS);
         int perNode = external ? workload.defaultProcessesPerNode() : defaults.defaultProcessesPerNode(workload);
         String concurrency = test.find(TestKey.CONCURRENCY).orElse(perNode + "n");
-        String faults = targeted() ? Scenarios.ID : external ? ExternalCluster.FAULTS : defaults.defaultFaults();
+        String faults = targeted() ? Scenarios.ID : external ? ExternalCluster.FAULTS : defaultFaults(defaults);
         return test.with(TestKey.ENV, environment.name())
                 .with(TestKey.NODES, nodes())
                 .withOptional(TestKey.TIME_SCALE, chosen)
@@ -81,6 +82,14 @@ record RunDefaults(
                 .withSettings(programSettings(test))
                 .without(TestKey.CLIENT, TestKey.ARG)
                 .withDefaults();
+    }
+
+    /** A single node has no peer to be partitioned from. */
+    private String defaultFaults(TestDefaults defaults) {
+        List<String> faults = Stream.of(defaults.defaultFaults().split(",", -1))
+                .filter(fault -> nodes() > 1 || !fault.equals("partition"))
+                .toList();
+        return faults.isEmpty() ? "none" : String.join(",", faults);
     }
 
     /** Returns the time scale of the slow run whose {@code faults.jsonl} is the plan. */

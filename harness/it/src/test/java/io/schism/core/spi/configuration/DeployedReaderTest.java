@@ -11,6 +11,7 @@ import io.schism.api.spi.system.KeyAccount.Fate;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.UsageException;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -207,6 +208,13 @@ class DeployedReaderTest {
         assertThat(FromFile.preview(test, Plugins.installed(), _ -> {}).get(TestKey.NODES))
                 .isOne();
         assertThat(preview(test.with(TestKey.NODES, 3))).contains("file: dropped 1 member (--nodes overrides it)");
+    }
+
+    @Test
+    void oneNodeIsNotPartitionedByDefault() throws IOException {
+        TestSpec one = FromFile.preview(from(set("a", 1, "")).with(TestKey.BINARY, "etcd"), Plugins.installed(), _ -> {});
+
+        assertThat(new RunOptions().with(one).build().faults()).contains("kill").doesNotContain("partition");
     }
 
     @Test
