@@ -186,11 +186,11 @@ final class DeployedReader {
     }
 
     private static UsageException missing(String target) {
-        if (target.contains("://")) {
-            return new UsageException(
-                    "takes its settings from a URL, which Schism does not fetch; pass the file that it leads to");
-        }
         String name = Secrets.maskMessage(target);
+        if (target.contains("://")) {
+            return new UsageException("takes its settings from " + name
+                    + ", which Schism does not fetch; pass the file that it leads to");
+        }
         if (Section.PLACEHOLDER.matcher(target).find()) {
             return new UsageException("leaves its settings to " + name
                     + "; pass the rendered file, or what docker inspect prints for the running container");

@@ -212,7 +212,8 @@ class DeployedReaderTest {
 
     @Test
     void oneNodeIsNotPartitionedByDefault() throws IOException {
-        TestSpec one = FromFile.preview(from(set("a", 1, "")).with(TestKey.BINARY, "etcd"), Plugins.installed(), _ -> {});
+        TestSpec one =
+                FromFile.preview(from(set("a", 1, "")).with(TestKey.BINARY, "etcd"), Plugins.installed(), _ -> {});
 
         assertThat(new RunOptions().with(one).build().faults()).contains("kill").doesNotContain("partition");
     }
@@ -331,7 +332,7 @@ class DeployedReaderTest {
     @CsvSource(delimiter = '|', textBlock = """
             write-kubeconfig-mode: "0640"~datastore-endpoint: postgres://a:hidden@db.test/a | runs no etcd itself
             etcd: {enabled: false}                                                          | runs no etcd itself
-            etcd --config-file https://a:hidden@a.test/etcd.yml                             | takes its settings from a URL
+            etcd --config-file https://a:hidden@a.test/etcd.yml                             | which Schism does not fetch
             etcd --config-file /a/$ROLE.yml                                                 | pass the rendered file
             containers: [{image: etcd, volumeMounts: [{mountPath: /opt/a/etcd/conf}]}]      | put a copy named etcd.yaml beside it
             include: [more.yaml]~services: {etcd: {image: etcd}}                            | pass what docker compose config prints
