@@ -1,39 +1,25 @@
 package io.schism.core.spi.configuration;
 
 import io.schism.api.environment.ContainerImages;
-import io.schism.api.spi.image.ImageStore;
 import io.schism.api.spi.storage.Medium;
-import io.schism.api.spi.storage.Mounts;
-import io.schism.api.spi.storage.Storage;
 import io.schism.api.spi.system.ConfigurationImport;
 import io.schism.api.spi.system.ConfigurationImport.Imported;
-import io.schism.api.spi.system.ConfigurationImport.Reader;
-import io.schism.api.spi.system.ConfigurationImport.Server;
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.api.spi.system.KeyAccount;
 import io.schism.api.spi.system.KeyAccount.Fate;
-import io.schism.api.spi.system.PropertiesImport;
-import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
-import io.schism.api.system.timeouts.DeploymentProfile;
-import io.schism.api.system.timeouts.TimeoutModel;
-import io.schism.api.system.timeouts.Tunable;
-import io.schism.base.InputException;
 import io.schism.base.spi.secret.Secrets;
-import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Replaces the key {@code from} of a test with the plain keys that its file implies: the system, the image and its
@@ -46,7 +32,6 @@ public final class FromFile {
     private final Consumer<String> progress;
     private final boolean lockStep;
     private final Path file;
-    private final String text;
 
     private FromFile(TestSpec test, Plugins plugins, Consumer<String> progress, boolean lockStep) {
         for (TestKey<?> key : List.of(TestKey.COMPOSE, TestKey.ENDPOINTS, TestKey.CLIENT)) {
@@ -60,7 +45,6 @@ public final class FromFile {
         this.progress = progress;
         this.lockStep = lockStep;
         file = Path.of(test.get(TestKey.FROM));
-        text = TextFiles.read(file);
     }
 
     /**
@@ -76,7 +60,7 @@ public final class FromFile {
     /**
      * A test without the key {@code from}.
      *
-     * @param dropped the file's settings that it does not test
+     * @param dropped the parts of the file that it lacks, for the scope of a run
      * @param origins where the settings stand that it has taken
      */
     public record Resolved(TestSpec test, List<ScopeItem> dropped, List<SettingOrigin> origins) {}
@@ -107,16 +91,14 @@ public final class FromFile {
     /** Reads the file that a test names with {@code from}, without running any program. */
     public static Written peek(TestSpec test, Plugins plugins) {
         FromFile from = new FromFile(test.without(TestKey.IMAGE), plugins, line -> {}, false);
-        Found found = from.find();
+        ServerFile found = from.find();
         return new Written(
-                found.system.name(),
-                found.deployed
+                found.system().name(),
+                found.deployed()
                         .image()
                         .filter(image -> from.obstacleToImage().isEmpty()
                                 && !Section.PLACEHOLDER.matcher(image).find()),
-                found.deployed.servers().stream()
-                        .limit(1)
-                        .flatMap(server -> server.keys().stream())
+                found.first().keys().stream()
                         .filter(key -> key.syntax() == Syntax.FLAG
                                 && Secrets.seal(key.name(), key.value()).equals(key.value()))
                         .map(key -> "--" + key.name() + (key.value().isEmpty() ? "" : "=" + key.value()))
@@ -130,24 +112,24 @@ public final class FromFile {
      */
     public static TestSpec preview(TestSpec test, Plugins plugins, Consumer<String> progress) {
         FromFile from = new FromFile(test, plugins, progress, false);
-        Found found = from.find();
-        List<String> taken = new ArrayList<>();
-        Map<String, List<String>> dropped = new LinkedHashMap<>();
-        TestSpec cluster = from.cluster(found, taken, dropped);
-        dropped.putAll(found.deployed.account().byReason(Fate.DROPPED));
-        from.report("took", Map.of("", taken));
-        from.report("settings", Map.of("", from.settingsAsWritten(found)));
-        from.report("dropped", dropped);
+        ServerFile found = from.find();
+        KeyAccount account = new KeyAccount();
+        TestSpec cluster = from.cluster(found, account);
+        account.addAll(SettingsImport.beyondKeys(found));
+        AccountText.lines(account).forEach(from::report);
+        List<String> settings = from.settingsAsWritten(found);
+        if (!settings.isEmpty()) {
+            from.report("settings " + String.join(", ", settings));
+        }
         return cluster;
     }
 
-    private List<String> settingsAsWritten(Found found) {
-        if (!(found.reader() instanceof ConfigurationImport importer)) {
-            return importTimeouts(found).account().subjects(Fate.TAKEN);
+    private List<String> settingsAsWritten(ServerFile found) {
+        if (found.importer().isEmpty()) {
+            return TimeoutImport.of(found, test.get(TestKey.SET)).account().subjects(Fate.TAKEN);
         }
-        return found.deployed.servers().stream()
-                .limit(1)
-                .flatMap(server -> server.keys().stream())
+        ConfigurationImport importer = found.importer().get();
+        return found.first().keys().stream()
                 .filter(key -> importer.isSetting(key)
                         && Secrets.seal(key.name(), key.value()).equals(key.value()))
                 .map(key -> (key.syntax() == ConfigurationImport.Syntax.FLAG ? "--" : "")
@@ -170,104 +152,42 @@ public final class FromFile {
         return given.has(TestKey.FROM) ? supplied.withDefault(TestKey.STORAGE, List.of(Medium.VOLUME.id())) : supplied;
     }
 
-    /** @param model empty for a {@link PropertiesImport} */
-    private record Found(DatabaseProvider system, Optional<TimeoutModel> model, Deployed deployed) {
-        /** Returns what may implement {@link ConfigurationImport}. */
-        Object reader() {
-            return model.isPresent() ? model.get() : system;
-        }
-    }
-
-    /** Returns the first system whose configuration the file is. */
-    private Found find() {
-        List<DatabaseProvider> candidates = test.find(TestKey.SYSTEM)
-                .map(name -> List.of(plugins.system(name)))
-                .orElseGet(plugins::systems);
-        DatabaseProvider owner =
-                PropertiesFile.systemOf(text, plugins.systems()).orElse(null);
-        if (owner instanceof PropertiesImport properties) {
-            if (candidates.stream().noneMatch(system -> system.name().equals(owner.name()))) {
-                throw new UsageException(file + " configures " + owner.name() + ", not " + test.get(TestKey.SYSTEM)
-                        + "; pass --system " + owner.name());
-            }
-            return new Found(owner, Optional.empty(), aboutFile(() -> PropertiesFile.read(file, text, properties)));
-        }
-        if (candidates.size() == 1 && candidates.getFirst() instanceof PropertiesImport properties) {
-            throw new UsageException(file + " is not " + properties.fileDescription()
-                    + "; pass that file by itself, as the server has it, or test a Compose file with --compose");
-        }
-        List<InputException> refusals = new ArrayList<>();
-        List<String> names = new ArrayList<>();
-        StringBuilder others = new StringBuilder();
-        for (DatabaseProvider system : candidates) {
-            if (system instanceof PropertiesImport properties) {
-                others.append(", nor ").append(properties.fileDescription()).append(" by itself");
-            } else if (system instanceof Tunable tunable) {
-                TimeoutModel model = tunable.timeoutModel();
-                names.add(model.displayName());
-                try {
-                    Optional<Deployed> deployed = aboutFile(() -> new DeployedReader(file, model).read(text));
-                    if (deployed.isPresent()) {
-                        return new Found(system, Optional.of(model), deployed.get());
-                    }
-                } catch (InputException e) {
-                    refusals.add(e);
-                }
-            }
-        }
-        if (!refusals.isEmpty()) {
-            throw refusals.getLast();
-        }
-        throw new UsageException(
-                names.isEmpty()
-                        ? "--from cannot read a configuration of " + test.get(TestKey.SYSTEM) + "; use --set"
-                        : file + " is no configuration of a server of "
-                                + String.join(" or ", names.stream().distinct().toList())
-                                + others
-                                + "; pass the file that starts or configures one");
-    }
-
-    private <T> T aboutFile(Supplier<T> step) {
-        try {
-            return step.get();
-        } catch (InputException e) {
-            throw new UsageException(file + " " + e.getMessage(), e);
-        }
+    private ServerFile find() {
+        return ServerFile.of(file, test.find(TestKey.SYSTEM), plugins);
     }
 
     /** Returns the test with the system, the size, the image and the environment, and notes what it took and dropped. */
-    private TestSpec cluster(Found found, List<String> taken, Map<String, List<String>> dropped) {
-        Optional<Integer> size = found.deployed.size();
+    private TestSpec cluster(ServerFile found, KeyAccount account) {
+        Optional<Integer> size = found.deployed().size();
         TestSpec resolved = test.without(TestKey.FROM)
-                .with(TestKey.SYSTEM, found.system.name())
+                .with(TestKey.SYSTEM, found.system().name())
                 .withDefault(TestKey.KEEP_SETTINGS, true)
                 .withOptional(TestKey.NODES, test.find(TestKey.NODES).or(() -> size));
         Optional<String> members = size.map(count -> count == 1 ? "1 member" : count + " members");
         if (resolved.find(TestKey.NODES).equals(size)) {
             members.ifPresentOrElse(
-                    taken::add,
-                    () -> progress.accept(file.getFileName()
-                            + ": does not show how many members there are; --nodes overrides the default"));
+                    count -> account.note(Fate.TAKEN, count, ""),
+                    () -> report("does not show how many members there are; --nodes overrides the default"));
         } else {
-            members.ifPresent(count -> dropped.put("--nodes overrides it", List.of(count)));
+            members.ifPresent(count -> account.note(Fate.DROPPED, count, "--nodes overrides it"));
         }
-        if (found.reader() instanceof ConfigurationImport) {
-            found.deployed.version().ifPresent(version -> accountForVersion(version, taken, dropped));
-            Optional<String> image = found.deployed.image();
+        if (found.importer().isPresent()) {
+            found.deployed().version().ifPresent(version -> accountForVersion(version, account));
+            Optional<String> image = found.deployed().image();
             Optional<String> obstacle = image.flatMap(any -> obstacleToImage());
             if (test.has(TestKey.IMAGE)
                     && image.isPresent()
                     && (image.equals(test.find(TestKey.IMAGE)) || image.equals(test.find(TestKey.AGAINST)))) {
-                taken.add("image " + image.get());
+                account.note(Fate.TAKEN, "image " + image.get(), "");
             } else if (obstacle.isPresent()) {
-                dropped.put(obstacle.get(), List.of("image " + image.orElseThrow()));
+                account.note(Fate.DROPPED, "image " + image.orElseThrow(), obstacle.get());
             } else if (image.isPresent()) {
                 if (Section.PLACEHOLDER.matcher(image.get()).find()) {
                     throw new UsageException(
                             file + " leaves its image to " + image.get() + "; add --image or --binary");
                 }
                 resolved = resolved.with(TestKey.IMAGE, image.get());
-                taken.add("image " + image.get());
+                account.note(Fate.TAKEN, "image " + image.get(), "");
             }
             if (resolved.has(TestKey.IMAGE) && !lockStep) {
                 resolved = resolved.withDefault(
@@ -278,54 +198,28 @@ public final class FromFile {
     }
 
     /** Throws unless the user has chosen what to test, since the local binary may be any version. */
-    private void accountForVersion(String version, List<String> taken, Map<String, List<String>> dropped) {
+    private void accountForVersion(String version, KeyAccount account) {
         if (!test.has(TestKey.BINARY) && !test.has(TestKey.IMAGE)) {
             throw new UsageException(file + " names version " + version + ", but no whole image; add --binary "
                     + version + ", or select another with --binary or --image");
         }
         if (test.find(TestKey.BINARY).equals(Optional.of(version))) {
-            taken.add("version " + version);
+            account.note(Fate.TAKEN, "version " + version, "");
         } else {
-            dropped.put(obstacleToImage().orElseThrow(), List.of("version " + version));
+            account.note(Fate.DROPPED, "version " + version, obstacleToImage().orElseThrow());
         }
     }
 
     private Resolved resolve() {
-        Found found = find();
-        List<String> taken = new ArrayList<>();
-        Map<String, List<String>> dropped = new LinkedHashMap<>();
-        TestSpec resolved = cluster(found, taken, dropped);
-        Imported imported;
-        if (found.reader() instanceof ConfigurationImport importer) {
-            imported = importServers(importer, found.deployed, resolved);
-            List<String> storage = test.has(TestKey.STORAGE) ? List.of() : storage(importer, found, resolved, dropped);
-            if (!storage.isEmpty() && lockStep) {
-                dropped.put("lock-step keeps the data", List.of("storage"));
-            } else if (!storage.isEmpty()) {
-                resolved = resolved.with(TestKey.STORAGE, storage);
-                taken.add("storage " + String.join(",", storage));
-                if (resolved.find(TestKey.ENV)
-                                .map(plugins::environment)
-                                .filter(ContainerImages.class::isInstance)
-                                .isEmpty()
-                        && storage.stream().map(Storage::parse).anyMatch(FromFile::isLostOnlyWithContainer)) {
-                    dropped.put("only --env docker replaces containers", List.of("the loss of the data directory"));
-                }
-            }
-        } else {
-            imported = importTimeouts(found);
-        }
+        ServerFile found = find();
         KeyAccount account = new KeyAccount();
-        taken.forEach(subject -> account.note(Fate.TAKEN, subject, ""));
-        dropped.forEach((reason, subjects) -> subjects.forEach(subject -> account.note(Fate.DROPPED, subject, reason)));
-        account.addAll(found.deployed.account());
-        noteAdditions(found, account);
+        TestSpec cluster = cluster(found, account);
+        Imported imported = SettingsImport.of(found, options(cluster), lockStep);
+        TestSpec resolved = StorageImport.addTo(cluster, found, plugins, lockStep, account);
         account.addAll(imported.account());
-        found.deployed.unread().forEach(name -> account.note(Fate.DROPPED, name, "not in the file or beside it"));
-        found.deployed.servers().forEach(server -> RemainingKeys.settle(server, account));
-        AccountText.lines(account).forEach(line -> progress.accept(file.getFileName() + ": " + line));
+        AccountText.lines(account).forEach(this::report);
         List<ScopeItem> gaps = AccountText.scope(account);
-        SettingFiles files = new SettingFiles(found.deployed.files());
+        SettingFiles files = new SettingFiles(found.deployed().files());
         List<SettingOrigin> origins = account.sources().stream()
                 .map(it -> files.origin(it.key(), TestSpec.SETTING + it.setting(), it.part(), it.otherwise()))
                 .toList();
@@ -335,23 +229,6 @@ public final class FromFile {
             return new Resolved(resolved.with(TestKey.SET_BOTH, both), gaps, origins);
         }
         return new Resolved(resolved.withSettings(imported.settings()), gaps, origins);
-    }
-
-    /** The file of an installer or a product has only what the user has changed. Schism does not guess the rest. */
-    private static void noteAdditions(Found found, KeyAccount account) {
-        Server server = found.deployed.servers().getFirst();
-        if (server.reader() == Reader.SERVER) {
-            return;
-        }
-        Optional<DeploymentProfile> product = server.deployment().filter(_ -> server.reader() == Reader.PRODUCT);
-        String instead = product.flatMap(profile -> found.reader() instanceof ConfigurationImport importer
-                        ? importer.renderedBy(profile)
-                        : Optional.empty())
-                .orElse("the rendered pod or unit, or docker inspect's output");
-        account.note(
-                Fate.DROPPED,
-                "the flags that " + product.map(DeploymentProfile::id).orElse("the installer or chart") + " adds",
-                "to test them, pass " + instead);
     }
 
     private Optional<String> obstacleToImage() {
@@ -366,88 +243,22 @@ public final class FromFile {
                 .map(name -> "--env " + name + " runs the local binary");
     }
 
-    private Imported importServers(ConfigurationImport importer, Deployed deployed, TestSpec resolved) {
-        Optional<ContainerImages> images = resolved.find(TestKey.ENV)
+    private SystemOptions options(TestSpec cluster) {
+        Optional<ContainerImages> images = cluster.find(TestKey.ENV)
                 .map(plugins::environment)
                 .filter(ContainerImages.class::isInstance)
                 .map(ContainerImages.class::cast);
-        SystemOptions options = new SystemOptions(
+        return new SystemOptions(
                 test.get(TestKey.SET),
                 test.find(TestKey.BINARY),
                 "",
                 images,
-                resolved.find(TestKey.IMAGE),
+                cluster.find(TestKey.IMAGE),
                 false,
                 progress);
-        Server server = RemainingKeys.withoutLimits(deployed.servers().getFirst());
-        Imported first = aboutFile(() -> importer.importConfiguration(server, options, lockStep));
-        deployed.servers().stream()
-                .skip(1)
-                .flatMap(other -> other.keys().stream())
-                .filter(key -> !deployed.servers().get(0).keys().contains(key))
-                .filter(importer::isSetting)
-                .forEach(key -> first.account().drop(key, "other members' values; all get the first's"));
-        return first;
     }
 
-    /**
-     * Returns the value of {@code --storage}; empty if the data of all servers is durable.
-     *
-     * @param dropped receives the storage that the run cannot test
-     */
-    private List<String> storage(
-            ConfigurationImport importer, Found found, TestSpec resolved, Map<String, List<String>> dropped) {
-        Deployed deployed = found.deployed;
-        Optional<ImageStore.Defaults> image = deployed.image()
-                .filter(name -> resolved.has(TestKey.IMAGE)
-                        && !Section.PLACEHOLDER.matcher(name).find())
-                .filter(_ -> deployed.unread().isEmpty()
-                        && !deployed.containers().stream().allMatch(DeployedContainer.UNKNOWN::equals))
-                .flatMap(name -> resolved.find(TestKey.ENV)
-                        .map(plugins::environment)
-                        .flatMap(environment -> environment instanceof ImageStore.Provider images
-                                ? images.defaults(name)
-                                : Optional.empty()));
-        String program = found.model.map(ConfigurationReader::program).orElse(found.system.name());
-        List<Storage> all = new ArrayList<>();
-        for (int i = 0; i < deployed.servers().size(); i++) {
-            DeployedContainer container = deployed.containers().get(i);
-            Storage storage = container.storage(deployed.servers().get(i), importer, program, image);
-            if (isLostOnlyWithContainer(storage) && container.mayPrepareData(program, image)) {
-                dropped.put("its start script is not run", List.of("the loss of the data directory"));
-                storage = new Storage(Medium.VOLUME, storage.directory());
-            } else if (container.mounts().equals(Mounts.UNKNOWN) && !container.equals(DeployedContainer.UNKNOWN)) {
-                dropped.put("its mounts cannot be read", List.of("storage"));
-            }
-            all.add(storage);
-        }
-        if (all.stream().allMatch(storage -> storage.medium() == Medium.VOLUME)) {
-            return List.of();
-        }
-        // A comma separates the items of the list.
-        List<String> items =
-                all.stream().map(storage -> storage.format().replace(',', '?')).toList();
-        return items.stream().distinct().count() == 1 ? items.subList(0, 1) : items;
-    }
-
-    private static boolean isLostOnlyWithContainer(Storage storage) {
-        return storage.medium().isLostAt(Medium.Event.REPLACED)
-                && !storage.medium().isLostAt(Medium.Event.POWER_LOST);
-    }
-
-    private Imported importTimeouts(Found found) {
-        Configuration read =
-                aboutFile(() -> Configuration.read(file.toString(), text, found.model.orElseThrow(), Optional.empty()));
-        return TimeoutImport.of(
-                read, found.deployed.servers().getFirst().keys(), found.model.orElseThrow(), test.get(TestKey.SET));
-    }
-
-    private void report(String verb, Map<String, List<String>> groups) {
-        groups.forEach((reason, names) -> {
-            if (!names.isEmpty()) {
-                progress.accept(file.getFileName() + ": " + verb + " " + String.join(", ", names)
-                        + (reason.isEmpty() ? "" : " (" + reason + ")"));
-            }
-        });
+    private void report(String line) {
+        progress.accept(file.getFileName() + ": " + line);
     }
 }

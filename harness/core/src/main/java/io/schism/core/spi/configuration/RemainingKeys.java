@@ -11,54 +11,41 @@ import java.util.regex.Pattern;
 final class RemainingKeys {
 
     private static final Pattern LIMITS = Pattern.compile("(.*\\.)?resources\\.limits\\..*|ulimits\\..*"
-            + "|mem(swap)?_limit|cpus|cpu_quota|Memory(Max|High|Limit)|CPUQuota|Limit[A-Z]+|TasksMax");
+            + "|mem(swap)?_limit|cpus(et)?|cpu_quota|Memory(Max|High|Limit)|CPUQuota|Limit[A-Z]+|TasksMax");
 
     /** The keys that only name a container or a unit, and connect it. Its image and its storage have lines of their own. */
     private static final Pattern PLUMBING = Pattern.compile("apiVersion|kind|(container_|host)?name|image(PullPolicy)?"
-            + "|(ports|expose|volumes|volumeMounts)(\\..*)?|terminationMessage\\w+"
-            + "|Description|Documentation|After|Before|Wants|WantedBy|Alias|Type|User|Group|WorkingDirectory");
+            + "|(ports|expose|volumes|volumeMounts)(\\..*)?|env_file|terminationMessage\\w+"
+            + "|Unit\\.(Description|Documentation|After|Before|Wants)|Install\\.(WantedBy|Alias)"
+            + "|Type|User|Group|WorkingDirectory|SyslogIdentifier");
 
-    /** The keys whose items the parsers deliver as flags or variables. */
-    private static final Pattern HOLDER = Pattern.compile("(?i).*(args?|arguments|flags|opts|options|env\\w*)");
+    /** Further keys of a container that are spelled like those of a server. */
+    private static final Pattern SUPERVISION = Pattern.compile("restart|init|privileged|(sysctls|deploy)\\..*");
 
     private RemainingKeys() {}
 
-    /** Returns a server without the limits of its resources, which an importer could take for keys that it ignores. */
-    static Server withoutLimits(Server server) {
-        return new Server(
-                server.keys().stream().filter(key -> !isLimit(key)).toList(), server.reader(), server.deployment());
+    /** Returns a server without the keys of its container that an importer could take for keys that its program ignores. */
+    static Server forImporter(Server server) {
+        List<Assignment> own = server.keys().stream()
+                .filter(key -> !is(LIMITS, key) && !is(SUPERVISION, key))
+                .toList();
+        return new Server(own, server.reader(), server.deployment());
     }
 
-    private static boolean isLimit(Assignment key) {
-        return key.syntax() == Syntax.KEY && LIMITS.matcher(key.name()).matches();
-    }
-
-    /** Gives a fate to every key of a server that has none. A key that nobody knows may matter, so it is dropped. */
-    static void settle(Server server, KeyAccount account) {
-        List<Assignment> keys = server.keys();
-        for (int i = 0; i < keys.size(); i++) {
-            Assignment key = keys.get(i);
-            if (account.unsettled(List.of(key)).isEmpty() || holdsNext(keys, i)) {
-                continue;
-            }
-            if (isLimit(key)) {
+    /** Gives a fate to every key of a server that has none. One that nobody knows may matter, and is dropped for a reason. */
+    static void settle(Server server, String reason, KeyAccount account) {
+        for (Assignment key : account.unsettled(server.keys())) {
+            if (is(LIMITS, key)) {
                 account.drop(key, "the run limits no resources");
-            } else if (key.syntax() == Syntax.KEY
-                    && PLUMBING.matcher(key.name()).matches()) {
+            } else if (is(PLUMBING, key)) {
                 account.replace(key, "the run's own processes");
             } else {
-                account.drop(key, "the run has no counterpart");
+                account.drop(key, reason);
             }
         }
     }
 
-    /** Returns whether a key only introduces a list of flags, which have fates of their own. */
-    private static boolean holdsNext(List<Assignment> keys, int index) {
-        Assignment key = keys.get(index);
-        return key.syntax() == Syntax.KEY
-                && key.value().isEmpty()
-                && HOLDER.matcher(key.name()).matches()
-                && index + 1 < keys.size()
-                && keys.get(index + 1).syntax() != Syntax.KEY;
+    private static boolean is(Pattern names, Assignment key) {
+        return key.syntax() == Syntax.KEY && names.matcher(key.name()).matches();
     }
 }

@@ -21,10 +21,13 @@ final class TimeoutImport {
     /**
      * Returns the settings, and the fates of the keys that have become some.
      *
-     * @param keys all keys of the first server
      * @param given the user's settings, which take precedence
      */
-    static Imported of(Configuration read, List<Assignment> keys, TimeoutModel model, Map<String, String> given) {
+    static Imported of(ServerFile file, Map<String, String> given) {
+        TimeoutModel model = file.model().orElseThrow();
+        Configuration read = ServerFile.about(
+                file.path(), () -> Configuration.read(file.path().toString(), file.text(), model, Optional.empty()));
+        List<Assignment> keys = file.first().keys();
         KeyAccount account = new KeyAccount();
         Map<String, String> settings = new LinkedHashMap<>();
         read.otherKeys().forEach((name, value) -> {

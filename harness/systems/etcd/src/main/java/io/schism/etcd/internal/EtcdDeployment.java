@@ -130,7 +130,8 @@ enum EtcdDeployment implements DeploymentProfile {
         return switch (this) {
             case FLAGS, ENV -> Optional.empty();
             case KUBEADM -> Optional.of("/etc/kubernetes/manifests/etcd.yaml");
-            case K3S, RKE2 -> Optional.of("/var/lib/rancher/" + id() + "/server/db/etcd/config");
+            // Their files have the same keys, so either may pass for the other.
+            case K3S, RKE2 -> Optional.of("/var/lib/rancher/{k3s,rke2}/server/db/etcd/config");
             case TALOS -> Optional.of("etcd's command line from talosctl processes");
             case OPENSHIFT -> Optional.of("an etcd pod from oc get pod -o yaml");
         };

@@ -139,6 +139,8 @@ public final class EtcdImport {
             account.replace(written, "a log in the run directory");
         } else if (isOfUnusedFeature(name)) {
             account.ignore(written, "its feature is off");
+        } else if (lacksCompactionMode(flag)) {
+            account.ignore(written, "in its file, etcd " + version.text() + " reads it only with auto-compaction-mode");
         } else if (name.equals("force-new-cluster")) {
             account.drop(written, "the cluster is new");
         } else if (EtcdSettings.leadsOutside(name)
@@ -152,6 +154,15 @@ public final class EtcdImport {
         } else {
             take(name, flag);
         }
+    }
+
+    /** Before 3.6, the mode is periodic by default only on the command line. */
+    private boolean lacksCompactionMode(Flag flag) {
+        return flag.name().equals("auto-compaction-retention")
+                && !flags.containsKey("auto-compaction-mode")
+                && !version.atLeast(3, 6)
+                && MemberFlags.isInOwnFile(flag.source(), server.reader())
+                && flag.value().matches("\\d+");
     }
 
     /** Files that derive from etcd's sample spell out the options of features that they do not use. */

@@ -19,7 +19,7 @@ final class FlagsInForce {
 
     /** The variables that Go's runtime and libraries read. */
     private static final Pattern OF_RUNTIME = Pattern.compile(
-            "GO(MAXPROCS|GC|MEMLIMIT|DEBUG|FAIL_\\w+)|GRPC_\\w+" + "|LD_PRELOAD|(?i:(https?|no)_proxy)|ETCD_VERIFY");
+            "GO(MAXPROCS|GC|MEMLIMIT|DEBUG|FAIL_\\w+)|GRPC_\\w+" + "|LD_PRELOAD|(?i:https?_proxy)|ETCD_VERIFY");
 
     /** The flags that every version has, even if its help lacks them. */
     private static final Set<String> ALWAYS =
@@ -33,7 +33,7 @@ final class FlagsInForce {
     private final KeyAccount account;
     private final Map<String, Flag> flags;
 
-    /** Whether etcd gets everything from its own file, so that no key belongs to a container or a unit. */
+    /** Whether etcd reads its own file. The keys of its container or unit may stand among those of that file. */
     private final boolean ownFile;
 
     private FlagsInForce(Server server, EtcdVersion version, Set<String> documented, KeyAccount account) {
@@ -42,8 +42,8 @@ final class FlagsInForce {
         this.documented = documented;
         this.account = account;
         flags = MemberFlags.of(server);
-        ownFile = server.keys().stream().allMatch(key -> key.syntax() == Syntax.KEY)
-                && flags.values().stream().anyMatch(flag -> flag.isMeantForEtcd() && isKnown(flag));
+        ownFile = flags.values().stream()
+                .anyMatch(flag -> flag.source().syntax() == Syntax.KEY && flag.isMeantForEtcd() && isKnown(flag));
     }
 
     /**
@@ -67,7 +67,8 @@ final class FlagsInForce {
             account.drop(key, "only etcd's own settings are passed on");
         } else if (flag.filter(this::reaches).isPresent()) {
             accountIfReplaced(flag.get());
-        } else if (server.reader() == Reader.SERVER && (ownFile || new Flag("", "", key).isMeantForEtcd())) {
+        } else if (server.reader() == Reader.SERVER
+                && (MemberFlags.isMeantForEtcd(key) || (ownFile && key.name().matches("[a-z0-9]+")))) {
             account.ignore(key, "etcd " + version.text() + " does not read it");
         } else if (flag.filter(Flag::isMeantForEtcd).isPresent()) {
             account.drop(key, "no setting of etcd " + version.text());

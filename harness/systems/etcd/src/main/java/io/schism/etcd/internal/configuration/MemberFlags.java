@@ -27,9 +27,8 @@ final class MemberFlags {
             return !value.matches("(?i)|false|f|0|no|off");
         }
 
-        /** Returns whether its spelling shows that it is meant for etcd, unlike the keys of a pod or a chart. */
         boolean isMeantForEtcd() {
-            return source.syntax() != Syntax.KEY || source.name().matches("(?i:etcd_.*)|[a-z0-9]+[-][a-z0-9.-]+");
+            return MemberFlags.isMeantForEtcd(source);
         }
     }
 
@@ -70,6 +69,11 @@ final class MemberFlags {
         return flags;
     }
 
+    /** Returns whether a key's spelling shows that it is meant for etcd, unlike the keys of a pod or a chart. */
+    static boolean isMeantForEtcd(Assignment key) {
+        return key.syntax() != Syntax.KEY || key.name().matches("(?i:etcd_.*)|[a-z0-9]+[-][a-z0-9.-]+");
+    }
+
     /** Returns the flag that a key would stand for. */
     static Optional<Flag> flag(Assignment key, Reader reader) {
         return name(key, reader).map(name -> {
@@ -87,10 +91,14 @@ final class MemberFlags {
     }
 
     private static boolean isDurationInFile(String name, Assignment key, Reader reader) {
+        return isInOwnFile(key, reader) && DURATION.matcher(name).matches();
+    }
+
+    /** Returns whether a key stands in the file that etcd reads with {@code --config-file}. */
+    static boolean isInOwnFile(Assignment key, Reader reader) {
         return reader == Reader.SERVER
                 && key.syntax() == Syntax.KEY
-                && !key.name().startsWith("ETCD_")
-                && DURATION.matcher(name).matches();
+                && !key.name().startsWith("ETCD_");
     }
 
     private static Optional<String> name(Assignment key, Reader reader) {

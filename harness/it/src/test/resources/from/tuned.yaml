@@ -1,0 +1,12 @@
+name: a
+listen-client-urls: http://10.0.0.1:2379
+heartbeat-interval: 250
+election-timeout: 2500
+Snapshot-Count: 7000
+max-wals: 3
+pre-vote: no
+quota-backend-bytes: 4294967296
+auto-compaction-mode: revision
+auto-compaction-retention: "700"
+backend-batch-interval: 500000
+proxy: "off"
