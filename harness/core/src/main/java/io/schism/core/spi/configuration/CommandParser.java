@@ -287,7 +287,7 @@ final class CommandParser {
         server.replicas = section.replicas;
         section.replicas = 0; // another start in the same script is the same member
         List<String> launcher = words.subList(0, start.get());
-        boolean inContainer = launcher.stream().anyMatch(word -> word.matches("(?:.*/)?(?:docker|podman)"));
+        boolean inContainer = launcher.stream().anyMatch(Launchers::isEngine);
         if (inContainer) {
             parser.runsOn(Platform.DOCKER);
             // A container gets only the variables that the command names.
@@ -381,17 +381,11 @@ final class CommandParser {
                 .filter(i -> i + 1 == words.size() || words.get(i + 1).matches("(?s)[-${>].*|\\d>.*"))
                 .filter(i -> !words.contains("--version") && !words.contains("--help"))
                 .filter(i -> i == 0
-                        || isLauncher(words.get(0), words.get(i - 1))
+                        || Launchers.runs(words, i)
                         || (i + 1 < words.size() && isListing(words.subList(0, i)))
                         || (words.get(i).endsWith("bin/" + program) && i + 1 < words.size()))
                 .boxed()
                 .findFirst();
-    }
-
-    /** Distinguishes {@code exec etcd} from {@code mkdir /var/lib/etcd} and {@code docker run --name etcd}. */
-    private static boolean isLauncher(String first, String previous) {
-        return first.matches("(?:.*/)?(?:exec|env|sudo|nohup|nice|ionice|then|else|do|docker|podman|tini)|\\w+=.*")
-                && !previous.matches("--(?:name|hostname|network|net)|-[uh]|mkdir|-p|start|enable|restart|stop|rm");
     }
 
     /** Returns whether the words before a command are a prompt, or the columns of {@code ps} or {@code pgrep}. */
@@ -425,6 +419,9 @@ final class CommandParser {
     }
 
     private String valueOfFlag(String value, Section section) {
+        if (script.isEmpty() && !value.contains("$(")) {
+            return value; // no shell fills in the container's own variables
+        }
         if (section.kind == Kind.SERVER && !literal) {
             variables.noteInFlag(value);
         }

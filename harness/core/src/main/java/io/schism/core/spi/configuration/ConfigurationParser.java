@@ -171,6 +171,11 @@ final class ConfigurationParser {
         return files.isPresent();
     }
 
+    /** Returns the files beside the configuration, if all keys matter. */
+    Optional<ReferencedFiles> files() {
+        return files;
+    }
+
     Section open(String name, Kind kind) {
         require(InputLimit.CONFIGURATION_PARTS, sections.size());
         Section section = new Section(name, kind);
@@ -310,7 +315,7 @@ final class ConfigurationParser {
     /** Reads systemd units, each with the drop-ins that {@code systemctl cat} prints after it. */
     private void readUnits(String text, Section section) {
         runsOn(Platform.SYSTEMD);
-        List<UnitText> units = UnitText.split(text, program + ".service");
+        List<UnitText> units = UnitText.split(ShellWords.withHereDocumentsUnescaped(text), program + ".service");
         if (files.isPresent() && nesting == 0 && units.stream().noneMatch(UnitText::whole)) {
             throw new UsageException("is a drop-in, or another part of a unit without its first ExecStart=;"
                     + " pass the whole unit, or the output of systemctl cat");

@@ -2,6 +2,7 @@ package io.schism.core.spi.configuration;
 
 import static io.schism.core.spi.configuration.Section.withDefaults;
 
+import io.schism.api.spi.system.ConfigurationImport;
 import io.schism.api.spi.system.ConfigurationImport.Assignment;
 import io.schism.api.spi.system.ConfigurationImport.Reader;
 import io.schism.api.spi.system.ConfigurationImport.Server;
@@ -67,6 +68,9 @@ final class DeployedReader {
         Clusters.requireOne(members, true);
         members.forEach(member -> reader.requireInForce(member, members, audience.get() == Reader.PRODUCT));
         List<Section> servers = servers(members, audience.get());
+        if (audience.get() == Reader.SERVER && system instanceof ConfigurationImport) {
+            servers.forEach(this::requireOwnFlags);
+        }
         Optional<String> image =
                 Optional.of(withDefaults(servers.getFirst().image)).filter(name -> !name.isEmpty());
         Optional<String> version =
@@ -110,6 +114,17 @@ final class DeployedReader {
                 ? members.getFirst().container
                 : DeployedContainer.UNKNOWN;
         return List.of(whole);
+    }
+
+    /** Without a start of the server, all flags pass for its own. Short options show that they are not. */
+    private void requireOwnFlags(Section server) {
+        if (server.kind == Kind.KEYS
+                && keys(server).stream()
+                        .anyMatch(
+                                key -> key.syntax() == Syntax.FLAG && key.name().length() == 1)) {
+            throw new UsageException("has commands, but none that plainly starts " + program
+                    + "; pass the running server's command line, as ps prints it, or the output of docker inspect");
+        }
     }
 
     /** Moves the version out of the keys of a chart or an installer. */

@@ -350,11 +350,7 @@ final class DocumentParser {
             }
         } else if (isCompose(map)) {
             parser.runsOn(Platform.COMPOSE);
-            requireResolved(map);
-            at(map, "services")
-                    .forEach((name, service) ->
-                            readContainer(DeclaredContainer.inCompose(String.valueOf(name), at(service), map)));
-            walkMembers(path, without(map, "services|configs"), section);
+            readCompose(path, map, section);
         } else if (owners.isOwnKind(text(map, "kind"))) {
             readValues(path, without(map, "apiVersion|kind|metadata|status"));
         } else if ((key.equals(program) && !hasKey(map, SERVICE)) || (isRelease(path) && areValues(map))) {
@@ -396,16 +392,14 @@ final class DocumentParser {
         return node;
     }
 
-    /** Throws if a Compose file may take servers or their keys from elsewhere. */
-    private void requireResolved(Map<?, ?> file) {
-        boolean extending = at(file, "services").values().stream()
-                .map(Documents::at)
-                .anyMatch(service -> service.containsKey("extends")
-                        && (!service.containsKey("image") || containers.isOwnImage(text(service, "image"))));
-        if (allKeys && (extending || file.containsKey("include"))) {
-            throw new UsageException("has " + (extending ? "extends" : "include")
-                    + ", which only Compose resolves; pass what docker compose config prints");
-        }
+    private void readCompose(String path, Map<?, ?> written, Section section) {
+        Map<?, ?> file = parser.files()
+                .<Map<?, ?>>map(files -> new ComposeFile(written, files, program, containers::isOwnImage).resolve())
+                .orElse(written);
+        at(file, "services")
+                .forEach((name, service) ->
+                        readContainer(DeclaredContainer.inCompose(String.valueOf(name), at(service), file)));
+        walkMembers(path, without(file, "services|configs"), section);
     }
 
     private static boolean isCompose(Map<?, ?> map) {

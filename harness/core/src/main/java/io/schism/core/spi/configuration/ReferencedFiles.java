@@ -104,6 +104,16 @@ final class ReferencedFiles {
         return "# /service.d/" + dropIn.getFileName() + "\n";
     }
 
+    /** Returns the names of the files that Compose merges with the configuration unasked, if they exist. */
+    List<String> overridesOfCompose() {
+        String name = String.valueOf(origin.getFileName());
+        return name.matches("(?:docker-)?compose\\.ya?ml")
+                ? Stream.of("yml", "yaml")
+                        .map(type -> name.replaceFirst("ya?ml$", "override." + type))
+                        .toList()
+                : List.of();
+    }
+
     /** Returns whether a file is known not to exist, which only the machine that runs the unit can show. */
     boolean isAbsent(String reference) {
         return reference.matches("/[\\w./@-]+")

@@ -136,7 +136,8 @@ final class UnitParser {
         if (name.matches("[A-Za-z_]\\w*")) {
             variables.put(name, value);
         } else {
-            others.put(source + "." + name, value);
+            // Such a line may be the rest of a secret.
+            others.put(source + "." + (name.matches("export \\w+|[\\w.-]{1,40}") ? name : "(no name)"), value);
         }
     }
 

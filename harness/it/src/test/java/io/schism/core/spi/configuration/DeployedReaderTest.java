@@ -335,7 +335,7 @@ class DeployedReaderTest {
             etcd --config-file https://a:hidden@a.test/etcd.yml                             | which Schism does not fetch
             etcd --config-file /a/$ROLE.yml                                                 | pass the rendered file
             containers: [{image: etcd, volumeMounts: [{mountPath: /opt/a/etcd/conf}]}]      | put a copy named etcd.yaml beside it
-            include: [more.yaml]~services: {etcd: {image: etcd}}                            | pass what docker compose config prints
+            include: [more.yaml]~services: {app: {image: shop}}                             | pass what docker compose config prints
             replicaCount: 3~persistence: {size: 8Gi}                                        | pass what helm template prints
             """)
     void refusesWithTheCauseAndWithoutASecret(String text, String cause) throws IOException {
@@ -345,6 +345,86 @@ class DeployedReaderTest {
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining("hidden");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            sudo useradd -r -g etcd etcd~sudo chown -R etcd /var/lib/etcd~sudo -u etcd etcd --max-wals=7
+            sudo apt-get install etcd -y~sudo nano /etc/default/etcd~exec etcd --max-wals=7
+            docker volume create etcd~docker pull etcd:v3.6.1~docker run -d etcd:v3.6.1 --max-wals=7~docker logs etcd
+            taskset -c 0-3 etcd --max-wals=7
+            exec gosu etcd:etcd nice -n 5 etcd --max-wals=7
+            flags=(~  "--max-wals" 7 # few~)~exec etcd "${flags[@]}"
+            flags=()~flags+=(--max-wals=7)~exec etcd "${flags[@]}"
+            cat <<END > etcd.service~[Service]~ExecStart=/bin/etcd \\\\~  --max-wals=7~END
+            services: {etcd: {image: etcd, command: [--max-wals=7]}, app: {extends: {file: web.yaml, service: web}}}
+            include: [web.yaml]~services: {etcd: {image: etcd, command: [--max-wals=7]}}
+            """)
+    void findsTheOneServerWithItsFlags(String text) {
+        Deployed deployed = read(text);
+
+        assertThat(deployed.servers()).hasSize(1);
+        assertThat(keys(deployed, Syntax.FLAG)).containsExactly("max-wals=7");
+    }
+
+    @Test
+    void theOptionsOfAnInstallationAreNotTheServers() {
+        assertThatThrownBy(() -> read("sudo useradd -r etcd~ETCD_NAME=$(hostname)"))
+                .hasMessageStartingWith("has commands, but none that plainly starts etcd");
+    }
+
+    @Test
+    void anArrayThatGrowsUnderAConditionIsNamedAsUnread() {
+        Deployed deployed = read("a=(--max-wals=7)~if [ -n \"$X\" ]; then a+=(--unsafe-no-fsync); fi~etcd \"${a[@]}\"");
+
+        assertThat(keys(deployed, Syntax.FLAG)).isEmpty();
+        assertThat(deployed.unread()).containsExactly("${a}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            N=7                  | ${N:-5} | 7
+            export N="7" # few   | $N      | 7
+            M=7 # few~N=${M}0    | ${N?}   | 70
+            N=                   | ${N:-5} | 5
+            M=7                  | ${N:-5} | 5
+            M=7                  | ${N}    | ${N}
+            """)
+    void composeTakesVariablesFromItsEnvFileAndNotFromTheContainer(String file, String value, String expected)
+            throws IOException {
+        Files.writeString(directory.resolve(".env"), file.replace('~', '\n'));
+
+        Deployed deployed =
+                read("services: {a: {image: etcd, environment: {N: 1}, command: 'etcd --max-wals=" + value + "'}}");
+
+        assertThat(keys(deployed, Syntax.FLAG)).containsExactly("max-wals=" + expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"extends: a", "extends: {service: a}", "extends: {file: etcd.yaml, service: member}"})
+    void aServiceThatMayExtendAServerIsLeftToCompose(String keys) {
+        assertThatThrownBy(() -> read("services: {a: {image: etcd}, b: {" + keys + "}}"))
+                .hasMessageStartingWith("has extends");
+    }
+
+    @Test
+    void anOverrideFileThatAmendsAServerIsLeftToCompose() throws IOException {
+        Path override = directory.resolve("compose.override.yml");
+        DeployedReader reader = new DeployedReader(directory.resolve("compose.yaml"), ETCD);
+        String text = "services: {db: {image: etcd}, app: {image: shop}}";
+
+        Files.writeString(override, "services: {db: {ports: [2379]}, app: {command: debug}}");
+        assertThat(reader.read(text)).isPresent();
+        Files.writeString(override, "services: {db: {command: --unsafe-no-fsync}}");
+        assertThatThrownBy(() -> reader.read(text)).hasMessageStartingWith("is amended by compose.override.yml");
+    }
+
+    @Test
+    void theRestOfASecretIsNoNameOfAKey() throws IOException {
+        Files.writeString(directory.resolve("vars"), "KEY=abc\nhidden/+x==\n");
+
+        assertThat(keys(read("[Service]~EnvironmentFile=vars~ExecStart=/bin/etcd"), Syntax.KEY))
+                .containsExactly("EnvironmentFile.(no name)==");
     }
 
     private static String set(String name, int replicas, String container) {
