@@ -328,9 +328,13 @@
 - id: etcd-missing-local-member
   reason: A member panics because it cannot find its own ID
   leads-to: crash
-  versions: [3.7, 3.7.5]
+  versions: [3.5, 3.6, 3.7.5]
+  match:
+    - anomaly: crash*
+      matcher: withheld-member-crash
   symptoms:
-    - anomaly: ["*failed to find local ID in cluster members*", "*failed to update; member unknown*"]
+    - anomaly: "*failed to update; member unknown*"
+  max-violations: 10
 
 - id: etcd-skipped-snapshot
   reason: A power failure undoes an installed snapshot, and the member takes its old data to be current

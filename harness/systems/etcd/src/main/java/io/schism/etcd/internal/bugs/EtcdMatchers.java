@@ -24,7 +24,9 @@ public final class EtcdMatchers {
             "withheld-crash",
             crash(0x3b9434e, Set.of(0x79594a0f, 0x2b523f6d)),
             "withheld-log-crash",
-            crash(0x39d2f1d1, Set.of(0x80f87922, 0x7d51f58e)));
+            crash(0x39d2f1d1, Set.of(0x80f87922, 0x7d51f58e)),
+            "withheld-member-crash",
+            crash(0x2bf03ce4, Set.of()));
 
     public static final Map<String, Predicate<Violation>> OF_KINE = Map.of(
             "racing-put",
