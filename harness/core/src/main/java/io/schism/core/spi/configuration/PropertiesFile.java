@@ -10,7 +10,10 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -33,6 +36,8 @@ public final class PropertiesFile {
             Pattern.compile("(?=.*\\.)[^\"'+/]{1,200}|[a-z][a-z0-9_-]{0,40}|[A-Z][A-Z0-9_]{0,60}");
 
     private static final Pattern STATEMENT = Pattern.compile("(?m)^[ \\t]*+(?:\\{[{%]|<%)");
+
+    private static final Pattern FIRST_LINE_HAS_KEY = Pattern.compile("[ \\t]*+[^\\s#!]");
 
     private PropertiesFile() {}
 
@@ -62,6 +67,7 @@ public final class PropertiesFile {
         if (STATEMENT.matcher(text).find()) {
             throw new UsageException("is a template that may add or omit properties; pass the file that it renders");
         }
+        requireNoByteOrderMark(file, text);
         Map<String, String> properties = new LinkedHashMap<>();
         load(text, (key, value) -> properties.put(NAME.matcher(key).matches() ? key : "a malformed line", value));
         ConfigurationParser.require(InputLimit.CONFIGURATION_KEYS, properties.size());
@@ -78,6 +84,21 @@ public final class PropertiesFile {
                 List.of(),
                 new KeyAccount(),
                 List.of(file));
+    }
+
+    /** The text lacks the mark, but a server takes it for a part of the first key, and so ignores that property. */
+    private static void requireNoByteOrderMark(Path file, String text) {
+        if (!Files.isRegularFile(file) || !FIRST_LINE_HAS_KEY.matcher(text).lookingAt()) {
+            return;
+        }
+        try (InputStream bytes = Files.newInputStream(file)) {
+            if (new String(bytes.readNBytes(3), StandardCharsets.UTF_8).equals("\uFEFF")) {
+                throw new UsageException("starts with a byte order mark, so the server ignores its first property;"
+                        + " save it without one, here and on the server");
+            }
+        } catch (IOException e) {
+            throw new UsageException("cannot be read (" + e + "); check the path", e);
+        }
     }
 
     /**

@@ -97,6 +97,15 @@ class PropertiesFileTest {
     }
 
     @Test
+    void refusesAByteOrderMarkOnlyIfItHidesAProperty() throws IOException {
+        TestSpec hiding = from("\uFEFFcontroller.quorum.fetch.timeout.ms=9000\n" + CONTROLLER);
+        assertThatThrownBy(() -> FromFile.peek(hiding, Plugins.installed())).hasMessageContaining("byte order mark");
+
+        TestSpec harmless = from("\uFEFF# a comment\n" + CONTROLLER);
+        assertThat(FromFile.peek(harmless, Plugins.installed()).system()).isEqualTo("kraft");
+    }
+
+    @Test
     void namesTheSystemThatTheFileConfigures() throws IOException {
         TestSpec test = from(CONTROLLER).with(TestKey.SYSTEM, "ratis");
 

@@ -29,6 +29,8 @@ import java.util.regex.Pattern;
  */
 public final class KraftImport {
     private static final String OWN_PLACES = "the run's own names, addresses and directories";
+    private static final String USERS_PLACES = "names your files or hosts";
+    private static final String METRICS = "the run exports no metrics";
     private static final String SECURITY = "the run has no TLS or SASL";
 
     /** What names a server, its listeners or its directories, beside the properties that Schism sets. */
@@ -47,12 +49,16 @@ public final class KraftImport {
             Map.entry(
                     Pattern.compile("inter\\.broker\\.protocol\\.version"),
                     "the run has the metadata.version of its release"),
-            Map.entry(
-                    Pattern.compile("kafka\\.csv\\.metrics\\..*|kafka\\.metrics\\.reporters"),
-                    "the run writes no metrics"));
+            Map.entry(Pattern.compile("kafka\\.csv\\.metrics\\..*|kafka\\.metrics\\.reporters"), METRICS));
 
-    private static final Pattern NAMES_PLACE =
-            Pattern.compile(".*[._](?:dirs?|path|file|location|urls?|uri|hosts?|hostname|address|servers?|endpoints?)");
+    /** The last word of a name, after a dot, a dash, an underscore or a change of case. */
+    private static final Pattern NAMES_PLACE = Pattern.compile(".*(?:[._-]|(?<=[a-z])(?=[A-Z]))"
+            + "(?i:dirs?|directory|path|file|location|urls?|uri|hosts?|hostname|address|servers?|endpoints?|port)");
+
+    /** What is no place whatever its name, as in {@code num.recovery.threads.per.data.dir=1}, unless it is a port. */
+    private static final Pattern AMOUNT = Pattern.compile("-?\\d+|(?i:true|false)");
+
+    private static final Pattern HOLDS_HOST = Pattern.compile("\\w\\.[a-zA-Z]|\\d\\.\\d+\\.\\d+\\.\\d|::|localhost");
     private static final Pattern HOLDS_PLACE = Pattern.compile("[/\\\\]|[\\w\\]]:\\d");
     private static final String PER_ADDRESS = "max.connections.per.ip";
     private static final Set<String> OF_AUTHORIZER = Set.of(AUTHORIZER, SUPER_USERS, ALLOW_EVERYONE);
@@ -161,9 +167,19 @@ public final class KraftImport {
         if (known.isPassword(settingFor(key))) {
             return Optional.of("a secret");
         }
-        return KnownProperties.classesIn(name, key.value()).stream().allMatch(known.hasClass())
-                ? privateReason(key)
-                : Optional.of("Kafka " + known.version() + " lacks the class; give --binary a directory that has it");
+        // A reporter may have a built-in address, and would publish the run's metrics as those of your cluster.
+        if (name.endsWith("metric.reporters") && namesPlugin(key)) {
+            return Optional.of(METRICS);
+        }
+        List<String> classes = KnownProperties.classesIn(name, key.value());
+        if (!classes.stream().allMatch(known.hasClass())) {
+            return Optional.of("Kafka " + known.version() + " lacks the class; give --binary a directory that has it");
+        }
+        // The name of a plug-in's property need not show that its value is a host.
+        return privateReason(key)
+                .or(() -> Optional.of(USERS_PLACES)
+                        .filter(_ -> classes.isEmpty() && !known.reads(settingFor(key)))
+                        .filter(_ -> HOLDS_HOST.matcher(key.value()).find()));
     }
 
     private static Optional<String> leftOutReason(String name) {
@@ -180,8 +196,10 @@ public final class KraftImport {
                 || !Secrets.seal(key.name(), key.value()).equals(key.value())) {
             return Optional.of("a secret");
         }
-        return Optional.of("names your files or hosts")
+        return Optional.of(USERS_PLACES)
                 .filter(_ -> !key.name().equals(SUPER_USERS) && !key.value().isEmpty())
+                .filter(_ ->
+                        !AMOUNT.matcher(key.value()).matches() || key.name().matches(".*[pP]ort"))
                 .filter(_ -> NAMES_PLACE.matcher(key.name()).matches()
                         || key.name().equals(PER_ADDRESS + ".overrides")
                         || HOLDS_PLACE.matcher(key.value()).find());

@@ -27,7 +27,9 @@ class KraftImportTest {
             controller.quorum.fetch.timeout.ms=3000                      | controller.quorum.fetch.timeout.ms
             listener.name.quorum.max.connections=9                       | listener.name.controller.max.connections
             authorizer.class.name=org.apache.kafka.A super.users=User:ANONYMOUS | authorizer.class.name super.users
-            metric.reporters=present.R acme.interval=5                   | metric.reporters acme.interval
+            create.topic.policy.class.name=present.P acme.ratio=0.5      | create.topic.policy.class.name acme.ratio
+            metric.reporters=org.apache.kafka.J                          | metric.reporters
+            num.recovery.threads.per.data.dir=2                          | num.recovery.threads.per.data.dir
             max.connections.per.ip=9                                     | max.connections.per.ip
             inter.broker.listener.name=X early.start.listeners=QUORUM    | ''
             listener.security.protocol.map=QUORUM:PLAINTEXT,CLIENT:SSL   | ''
@@ -47,7 +49,12 @@ class KraftImportTest {
             authorizer.class.name=org.apache.kafka.A super.users=User:CN=Zq8 allow.everyone.if.no.acl.found=true
             authorizer.class.name=absent.A super.users=User:ANONYMOUS acme.cache=5
             metric.reporters=org.apache.kafka.J,absent.R
-            metric.reporters=present.R acme.target=Zq8.example:9 acme.interval=5
+            metric.reporters=present.R acme.interval=5
+            create.topic.policy.class.name=present.P acme.target=Zq8:9 acme.interval=5
+            create.topic.policy.class.name=present.P acme.target=Zq8.example
+            create.topic.policy.class.name=present.P acme.target=192.0.2.7
+            create.topic.policy.class.name=present.P acme.auditHost=Zq8
+            create.topic.policy.class.name=present.P acme.audit-port=8125
             max.connections.per.ip=0 max.connections.per.ip.overrides=Zq8:9
             config.providers=env config.providers.env.class=org.apache.kafka.E max.connections=${env:Zq8}
             vault.phrase=Zq8 acme.password=Zq8-of-acme zookeeper.connect=Zq8:1

@@ -19,6 +19,8 @@ public final class FakeDefinitions implements PropertyDefinitions {
                 "authorizer.class.name",
                 "metric.reporters",
                 "group.consumer.assignors",
+                "create.topic.policy.class.name",
+                "num.recovery.threads.per.data.dir",
                 "max.connections",
                 "max.connections.per.ip",
                 "max.connections.per.ip.overrides",
