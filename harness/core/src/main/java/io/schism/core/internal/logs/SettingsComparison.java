@@ -82,7 +82,7 @@ public record SettingsComparison(SortedSet<String> compared, SortedSet<String> u
         return differences.isEmpty()
                 ? Optional.empty()
                 : Optional.of("the test's settings were not in force: " + String.join("; ", differences)
-                        + "; see what the image or the program adds, such as a configuration file");
+                        + "; remove a setting that this release ignores, or see what the image or the program adds");
     }
 
     /** Returns its part of the run's scope. */

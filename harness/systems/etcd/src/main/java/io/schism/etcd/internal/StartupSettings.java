@@ -6,6 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Gives a member's flags, and the settings that it logs at its start, the same names and units. */
@@ -72,11 +74,29 @@ final class StartupSettings {
         return switch (logged) {
             case "true" -> written.matches("(?i)1|t|true");
             case "false" -> written.matches("(?i)f|false");
+            case String number when number.matches("-?\\d+") -> written.equals(number) || isInteger(written, number);
+            case String list when list.startsWith("[") -> items(written).equals(items(list));
             default ->
                 written.equals(logged)
                         || Durations.parse(written)
                                 .filter(duration -> Durations.parse(logged).equals(Optional.of(duration)))
                                 .isPresent();
         };
+    }
+
+    /** Go reads {@code 010} as octal and {@code 0x10} as hexadecimal, and allows underscores between digits. */
+    private static boolean isInteger(String written, String decimal) {
+        try {
+            return Long.decode(written.replace("_", "")).toString().equals(decimal);
+        } catch (NumberFormatException noInteger) {
+            return false;
+        }
+    }
+
+    /** etcd sorts a list, and removes its repetitions. */
+    private static Set<String> items(String list) {
+        return Stream.of(list.replaceFirst("^\\[(.*)]$", "$1").split(",", -1))
+                .map(String::strip)
+                .collect(Collectors.toSet());
     }
 }

@@ -20,6 +20,12 @@ class StartupSettingsTest {
             --experimental-initial-corrupt-check=1   | "initial-corrupt-check":false              | false
             --feature-gates=InitialCorruptCheck=True | "feature-gates":"InitialCorruptCheck=true" | true
             --quota-backend-bytes 8589934592         | "quota-backend-bytes":8589934592           | true
+            --max-request-bytes=10_485_760           | "max-request-bytes":10485760               | true
+            --max-wals=010                           | "max-wals":8                               | true
+            --max-wals=010                           | "max-wals":10                              | false
+            --cors=*                                 | "cors":["*"]                               | true
+            --host-whitelist=b,a,b                   | "host-whitelist":["a","b"]                 | true
+            --host-whitelist=a                       | "host-whitelist":["*"]                     | false
             --max-wals=1                             | "max-wals":5                               | false
             """)
     void comparesAFlagWithItsLoggedField(String flag, String field, boolean same) {

@@ -52,7 +52,6 @@ class RunDiagnosesTest {
                 "read", "lease", // the user's
                 "flush", "safe", // the default
                 "append", "composed", // the default of Ratis itself
-                "bootstrap", "per-node", // what --keep-settings restores
                 "election-timeout", "300ms",
                 "snapshot-threshold", "100",
                 "pre-vote", "off");
