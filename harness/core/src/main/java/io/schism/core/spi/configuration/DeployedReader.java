@@ -40,6 +40,9 @@ final class DeployedReader {
     private final ReferencedFiles files;
     private final Set<String> unread = new LinkedHashSet<>();
 
+    /** The keys of a product's file that do not name the server. */
+    private final Set<String> ofProduct = new LinkedHashSet<>();
+
     DeployedReader(Path file, TimeoutModel system) {
         this.file = file;
         this.system = system;
@@ -103,9 +106,10 @@ final class DeployedReader {
             whole.include(member);
             // The other keys and the image of a product are its own.
             if (audience == Reader.PRODUCT && member.kind != Kind.VALUES) {
-                whole.remove(
-                        earlier,
-                        entry -> entry.syntax() == Syntax.KEY && !new KeyOwners(program).namesProgram(entry.key()));
+                Predicate<Entry> own =
+                        entry -> entry.syntax() == Syntax.KEY && !new KeyOwners(program).namesProgram(entry.key());
+                member.entries.stream().filter(own).forEach(entry -> ofProduct.add(Secrets.maskMessage(entry.key())));
+                whole.remove(earlier, own);
             } else if (whole.image.isEmpty()) {
                 whole.image = member.image;
             }
@@ -143,6 +147,8 @@ final class DeployedReader {
 
     private KeyAccount account(List<Section> servers) {
         KeyAccount account = new KeyAccount();
+        ofProduct.forEach(
+                key -> account.note(Fate.IGNORED, key, "the product's own; " + program + " does not read it"));
         String image = withDefaults(servers.getFirst().image);
         for (Section server : servers) {
             server.notRun.forEach(name -> account.note(Fate.DROPPED, name, "the run starts only the server"));
@@ -154,10 +160,7 @@ final class DeployedReader {
                 }
             }
             if (!server.image.isEmpty() && !withDefaults(server.image).equals(image)) {
-                account.note(
-                        Fate.DROPPED,
-                        "image " + withDefaults(server.image),
-                        "other members' values; all get the first's");
+                account.note(Fate.DROPPED, "image " + withDefaults(server.image), SettingsImport.OF_OTHERS);
             }
         }
         return account;

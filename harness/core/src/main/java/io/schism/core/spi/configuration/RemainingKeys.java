@@ -16,8 +16,15 @@ final class RemainingKeys {
     /** The keys that only name a container or a unit, and connect it. Its image and its storage have lines of their own. */
     private static final Pattern PLUMBING = Pattern.compile("apiVersion|kind|(container_|host)?name|image(PullPolicy)?"
             + "|(ports|expose|volumes|volumeMounts)(\\..*)?|env_file|terminationMessage\\w+"
-            + "|Unit\\.(Description|Documentation|After|Before|Wants)|Install\\.(WantedBy|Alias)"
-            + "|Type|User|Group|WorkingDirectory|SyslogIdentifier");
+            + "|Type|NotifyAccess|User|Group|WorkingDirectory|Standard(Output|Error)|(Syslog|Log)[A-Z]\\w*");
+
+    /** The sections of a unit that say when it first starts, without the keys that stop it or end its restarts. */
+    private static final Pattern ORDERING =
+            Pattern.compile("(Install|X-[\\w-]+)\\..*|Unit\\.(?!StartLimit|BindsTo|PartOf|\\w+Action).*");
+
+    /** The commands and variables of a service, in a section where systemd does not look for them. */
+    private static final Pattern MISPLACED =
+            Pattern.compile("(Unit|Install|no section)\\.((Environment|Exec|Restart)\\w*|[A-Z0-9_]+|--.*)");
 
     /** Further keys of a container that are spelled like those of a server. */
     private static final Pattern SUPERVISION = Pattern.compile("restart|init|privileged|(sysctls|deploy)\\..*");
@@ -37,7 +44,9 @@ final class RemainingKeys {
         for (Assignment key : account.unsettled(server.keys())) {
             if (is(LIMITS, key)) {
                 account.drop(key, "the run limits no resources");
-            } else if (is(PLUMBING, key)) {
+            } else if (is(MISPLACED, key)) {
+                account.ignore(key, "systemd does not read it in that section");
+            } else if (is(PLUMBING, key) || is(ORDERING, key)) {
                 account.replace(key, "the run's own processes");
             } else {
                 account.drop(key, reason);

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** Turns the keys of a configuration into settings, and makes sure that each has a fate, whatever the system. */
 final class SettingsImport {
 
-    private static final String OF_OTHERS = "other members' values; all get the first's";
+    static final String OF_OTHERS = "other members' values; all get the first's";
 
     private SettingsImport() {}
 

@@ -41,6 +41,25 @@ class AccountTextTest {
     }
 
     @Test
+    void dropsOfAUnitsOtherSectionsOnlyWhatStopsItOrEndsItsRestarts() {
+        settle("Unit.Requires Unit.ConditionPathExists Unit.StartLimitBurst Unit.BindsTo Install.RequiredBy"
+                + " X-Fleet.Global StandardOutput Install.Environment");
+
+        assertThat(account.subjects(Fate.DROPPED)).containsExactly("Unit.StartLimitBurst", "Unit.BindsTo");
+        assertThat(account.subjects(Fate.IGNORED)).containsExactly("Install.Environment");
+    }
+
+    @Test
+    void listsAProductsOwnKeysWithoutTheirValues(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), "token: corp-7x\nodd: 1\netcd-arg: [max-wals=7]\n");
+
+        KeyAccount beyond = SettingsImport.beyondKeys(ServerFile.of(file, Optional.empty(), Plugins.installed()));
+
+        assertThat(beyond.subjects(Fate.IGNORED)).contains("token", "odd");
+        assertThat(beyond.toString()).doesNotContain("corp");
+    }
+
+    @Test
     void shortensManyKeysButKeepsEachInTheScope() {
         String names = "a.b.c a.b.d a.e f.g f.h f.i j.k l";
 

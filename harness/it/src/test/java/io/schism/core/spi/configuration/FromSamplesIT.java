@@ -10,7 +10,6 @@ import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdFlags;
 import io.schism.etcd.spi.settings.EtcdSettings;
-import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.io.BufferedReader;
@@ -38,6 +37,7 @@ class FromSamplesIT {
     private static final long SEED = 20_270_110;
     private static final Path OWN = Path.of("src/test/resources/from");
     private static final Path OF_TUNE = Path.of("../tools/tune/src/test/resources/tuning/configurations");
+    private static final Path OF_KAFKA = Path.of("src/test/resources/kraft/secured.properties");
     private static final String LOOPBACK = "http://127.0.0.1:0";
     private static final Pattern IDENTITY =
             Pattern.compile("(?i)(etcd_)?(name|data.dir|initial.cluster|[\\w-]+urls)[:=].*");
@@ -49,7 +49,7 @@ class FromSamplesIT {
     static List<Path> samples() throws IOException {
         try (Stream<Path> own = Files.list(OWN);
                 Stream<Path> others = Files.list(OF_TUNE)) {
-            return Stream.concat(own, others)
+            return Stream.concat(Stream.concat(own, others), Stream.of(OF_KAFKA))
                     .filter(file -> !file.endsWith("compose-members-differ.yaml"))
                     .sorted()
                     .toList();
@@ -67,18 +67,17 @@ class FromSamplesIT {
                 assertThat(account(sample, text)).as("seed %d:%n%s", SEED, text).contains(key));
     }
 
-    /** Returns what a run has in its scope, or the refusal of a flag that etcd rejects. */
+    /** Returns the account that a run prints, or the refusal of a flag that etcd rejects. */
     private String account(Path sample, String text) {
         try {
             Path file = Files.writeString(directory.resolve(sample.getFileName()), text);
             TestSpec test = TestSpec.EMPTY.with(TestKey.FROM, file.toString());
-            if (!text.contains("ratis")) {
+            if (!text.contains("ratis") && !sample.equals(OF_KAFKA)) {
                 test = test.with(TestKey.BINARY, NeedsEtcd.program("3.7"));
             }
-            return FromFile.read(test, Plugins.installed(), _ -> {}).dropped().stream()
-                    .map(ScopeItem::id)
-                    .toList()
-                    .toString();
+            List<String> printed = new ArrayList<>();
+            var _ = FromFile.read(test, Plugins.installed(), printed::add);
+            return printed.toString();
         } catch (UsageException refusal) {
             return String.valueOf(refusal.getMessage());
         } catch (IOException e) {

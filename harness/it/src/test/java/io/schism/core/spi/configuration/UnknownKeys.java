@@ -32,10 +32,13 @@ final class UnknownKeys {
         Collections.shuffle(keys, random);
         Map<String, String> variants = new LinkedHashMap<>();
         for (Assignment key : keys) {
-            String known = key.syntax() == Syntax.KEY ? key.name().replaceFirst(".*\\.", "") : key.name();
+            // A file of properties spells out the whole name, and others nest it.
+            boolean nested = key.syntax() == Syntax.KEY && !text.contains(key.name() + "=");
+            String known = nested ? key.name().replaceFirst(".*\\.", "") : key.name();
             String unknown = like(known, "odd" + random.nextInt(1_000_000));
             if (variants.size() < PER_SAMPLE) {
-                beside(known, unknown, text).ifPresent(variant -> variants.put(unknown, variant));
+                beside(known, unknown, text)
+                        .ifPresent(variant -> variants.put(unknown.replaceFirst(".*\\.", ""), variant));
             }
         }
         if (variants.isEmpty()) {
@@ -47,6 +50,9 @@ final class UnknownKeys {
     private static String like(String known, String word) {
         if (known.matches("(?i)etcd_.*")) {
             return known.startsWith("E") ? "ETCD_" + word.toUpperCase(Locale.ROOT) : "etcd_" + word;
+        }
+        if (known.contains(".")) {
+            return "an." + word;
         }
         return known.contains("-") ? "an-" + word : Character.isUpperCase(known.charAt(0)) ? "An" + word : word;
     }

@@ -61,8 +61,8 @@ public final class EtcdImport {
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final KeyAccount account = new KeyAccount();
 
-    /** The flags that are passed on, as the user has spelled them. */
-    private final List<String> passed = new ArrayList<>();
+    /** The flags that are passed on, as the user has spelled them, with their keys. */
+    private final Map<String, Assignment> passed = new LinkedHashMap<>();
 
     EtcdImport(
             Server server, Map<String, String> given, EtcdVersion version, Set<String> documented, boolean lockStep) {
@@ -76,7 +76,8 @@ public final class EtcdImport {
     /** Imports a configuration for the release that the options select. */
     public static Imported of(Server server, SystemOptions options, boolean lockStep) {
         FlagProbe probe = new FlagProbe(EtcdRelease.of(options), options.containers());
-        return new EtcdImport(server, options.settings(), probe.release().version(), probe.documented(), lockStep)
+        Set<String> known = FlagsInForce.withUndocumented(probe.documented(), server, probe::rejected);
+        return new EtcdImport(server, options.settings(), probe.release().version(), known, lockStep)
                 .run(probe::rejected);
     }
 
@@ -238,7 +239,7 @@ public final class EtcdImport {
             return;
         }
         if (!omitted) {
-            passed.add(flag);
+            passed.put(flag, source);
         }
     }
 
@@ -263,7 +264,7 @@ public final class EtcdImport {
 
     /** A flag that has only changed its spelling is translated, and one that {@code omit-flags} names is left out. */
     private void requireAccepted(UnaryOperator<List<String>> rejected) {
-        List<String> refused = rejected.apply(passed);
+        List<String> refused = rejected.apply(List.copyOf(passed.keySet()));
         Map<String, String> written = new LinkedHashMap<>();
         refused.forEach(flag -> written.put(EtcdFlags.translate(version, flag), flag));
         List<String> remaining = new ArrayList<>(written.keySet());
@@ -271,6 +272,11 @@ public final class EtcdImport {
         remaining.addAll(rejected.apply(written.keySet().stream()
                 .filter(flag -> !refused.contains(flag))
                 .toList()));
+        passed.forEach((flag, key) -> {
+            if (remaining.stream().map(written::get).anyMatch(flag::equals)) {
+                refuseKeyOfInstaller(key);
+            }
+        });
         if (!remaining.isEmpty()) {
             throw new UsageException(
                     "has " + join(remaining.stream().map(written::get).toList()) + ", which etcd " + version.text()
@@ -278,6 +284,15 @@ public final class EtcdImport {
         }
         written.forEach((translated, flag) ->
                 account.note(Fate.REPLACED, flag, "etcd " + version.text() + " rejects it, and needs " + translated));
+    }
+
+    /** An installer may translate the values of its keys, so a flag that etcd rejects shows no mistake in its file. */
+    private void refuseKeyOfInstaller(Assignment key) {
+        if (server.reader() != Reader.SERVER && key.syntax() == Syntax.KEY) {
+            throw new UsageException("has " + key.name() + ": " + key.value() + ", which etcd " + version.text()
+                    + " does not take in this form, and Schism cannot tell what the installer makes of it;"
+                    + " pass the rendered pod or unit, or the running server's command line");
+        }
     }
 
     private static String join(Collection<String> flags) {

@@ -9,17 +9,22 @@ import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.configuration.MemberFlags.Flag;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdFlags;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides which keys of a member's configuration a version of etcd reads, and accounts for those that it does not. */
 final class FlagsInForce {
 
     /** The variables that Go's runtime and libraries read. */
     private static final Pattern OF_RUNTIME = Pattern.compile(
-            "GO(MAXPROCS|GC|MEMLIMIT|DEBUG|FAIL_\\w+)|GRPC_\\w+" + "|LD_PRELOAD|(?i:https?_proxy)|ETCD_VERIFY");
+            "GO(MAXPROCS|GC|MEMLIMIT|DEBUG|TRACEBACK|FAIL_\\w+)|GRPC_\\w+"
+                    + "|LD_PRELOAD|(?i:(https?|no)_proxy)|SSL_CERT_(FILE|DIR)|(ETCD|BBOLT)_VERIFY|ETCD_UNSUPPORTED_ARCH");
 
     /** The flags that every version has, even if its help lacks them. */
     private static final Set<String> ALWAYS =
@@ -49,7 +54,7 @@ final class FlagsInForce {
     /**
      * Returns the flags that take effect, by name.
      *
-     * @param documented the flags in the version's help
+     * @param documented the flags that the version has
      * @throws UsageException if etcd would not start; the message continues a sentence about the file
      */
     static Map<String, Flag> of(Server server, EtcdVersion version, Set<String> documented, KeyAccount account) {
@@ -57,6 +62,25 @@ final class FlagsInForce {
         server.keys().forEach(reading::accountIfUnread);
         reading.flags.values().removeIf(flag -> !reading.reaches(flag));
         return reading.flags;
+    }
+
+    /**
+     * Returns the flags of a help, and those for a server's variables and keys that the program has although its help
+     * omits them.
+     *
+     * @param rejected selects the flags that the program rejects
+     */
+    static Set<String> withUndocumented(Set<String> help, Server server, UnaryOperator<List<String>> rejected) {
+        // Every type of value takes 0, and the user's may be a secret. Without a dash, as --version=0, it may start
+        // etcd.
+        Stream<String> undocumented = MemberFlags.of(server).values().stream()
+                .filter(flag -> flag.source().syntax() != Syntax.FLAG && flag.isMeantForEtcd())
+                .map(Flag::name)
+                .filter(name -> name.contains("-") && !name.equals("config-file"))
+                .filter(name -> !help.contains(name) && !ALWAYS.contains(name))
+                .filter(name -> server.reader() == Reader.SERVER
+                        && rejected.apply(List.of("--" + name + "=0")).isEmpty());
+        return Stream.concat(help.stream(), undocumented).collect(Collectors.toSet());
     }
 
     private void accountIfUnread(Assignment key) {

@@ -65,7 +65,9 @@ final class SecurityImport {
 
     private void replaceCertificate(Flag flag) {
         String name = flag.name();
-        if (lockStep || given.containsKey(EtcdSettings.TLS.name())) {
+        boolean overridden = given.containsKey(EtcdSettings.TLS.name())
+                || (name.startsWith("peer-") && given.containsKey(EtcdSettings.PEER_TLS.name()));
+        if (lockStep || overridden) {
             account.drop(flag.source(), lockStep ? PLAIN : EtcdImport.OVERRIDDEN);
         } else if (name.endsWith("crl-file")) {
             account.drop(flag.source(), "the run revokes no certificate");

@@ -187,6 +187,10 @@ final class RenewedTokens implements ClientInterceptor {
 
         /** Logs in again in the background, and waits for that only if the member may not know the current token. */
         Token token(Channel member) {
+            // An isolated member issues no JWT, but accepts those of the others.
+            if (hasRejectedJwt() && !token.text.equals(newest.get(user.getName()))) {
+                adoptNewest();
+            }
             Token current = token;
             if (current.isDoubtful()) {
                 var _ = logIn(member).join();
@@ -194,6 +198,10 @@ final class RenewedTokens implements ClientInterceptor {
                 var _ = logIn(member);
             }
             return token;
+        }
+
+        private boolean hasRejectedJwt() {
+            return !lifetime.sliding() && token.rejected;
         }
 
         void adoptNewest() {
@@ -217,7 +225,8 @@ final class RenewedTokens implements ClientInterceptor {
         }
 
         private synchronized CompletableFuture<Boolean> logIn(Channel member) {
-            if (!retry.passed()) {
+            // Calls with an expired JWT keep waiting, or they would flood the history with indeterminate operations.
+            if (!retry.passed() && !(hasRejectedJwt() && pending.isDone())) {
                 return pending;
             }
             retry = Deadline.after(TRUST);

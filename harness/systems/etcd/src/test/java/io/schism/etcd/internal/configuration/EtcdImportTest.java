@@ -14,6 +14,7 @@ import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EtcdImportTest {
 
+    private static final EtcdVersion VERSION = new EtcdVersion(3, 7, "3.7.4");
     private static final Set<String> HELP =
             Set.of(("quota-backend-bytes grpc-keepalive-timeout peer-auto-tls feature-gates"
                             + " socket-reuse-address cert-file auth-token auth-token-ttl bcrypt-cost compaction-batch-limit"
@@ -124,6 +126,7 @@ class EtcdImportTest {
             --auth-token=jwt,priv-key=/a,sign-method=RS256,ttl=1s | auth-token
             --auth-token=jwt,priv-key=/a,sign-method=$METHOD      | auth-token
             --auth-token=jwt,pub-key=/a,sign-method=RS256         | auth-token
+            ETCD_UNSUPPORTED_ARCH=arm                             | ETCD_UNSUPPORTED_ARCH
             --wal-dir=/wal                                        | wal-dir
             --listen-client-http-urls=https://127.0.0.1:2382      | listen-client-http-urls
             --enable-v2=true                                      | enable-v2
@@ -165,7 +168,47 @@ class EtcdImportTest {
                 .containsEntry("etcd 3.7.4 does not read it", List.of("ETCD_ENABLE_V2"));
     }
 
+    @Test
+    void asksTheProgramAboutVariablesThatItsHelpOmits() {
+        List<String> asked = new ArrayList<>();
+        Server server =
+                server("ETCD_HIDDEN_FLAG=corp ETCD_ON_K8S=yes ETCD_VERSION=3 ETCD_BCRYPT_COST=5", Reader.SERVER);
+
+        Set<String> known = FlagsInForce.withUndocumented(HELP, server, flags -> {
+            asked.addAll(flags);
+            return flags.contains("--hidden-flag=0") ? List.of() : flags;
+        });
+
+        assertThat(known).containsAll(HELP).contains("hidden-flag").doesNotContain("on-k8s");
+        assertThat(asked).containsExactly("--hidden-flag=0", "--on-k8s=0");
+    }
+
+    @Test
+    void asksForTheRenderedFileIfEtcdRejectsTheValueOfAnInstallersKey() {
+        EtcdImport reading =
+                new EtcdImport(server("heartbeatInterval=250ms", Reader.INSTALLER), Map.of(), VERSION, HELP, false);
+
+        assertThatThrownBy(() -> reading.run(flags -> flags))
+                .hasMessageStartingWith("has heartbeatInterval: 250ms,")
+                .hasMessageContaining("pass the rendered pod");
+    }
+
+    @Test
+    void callsNoCertificateEquivalentThatTheUserOverrides() {
+        KeyAccount account = imported("--cert-file=/a --peer-cert-file=/b", Map.of("peer-tls", "none"), false)
+                .account();
+
+        assertThat(account.subjects(Fate.DROPPED)).containsExactly("peer-cert-file");
+    }
+
     private static Imported imported(String words, Map<String, String> given, boolean lockStep) {
+        return new EtcdImport(server(words, Reader.SERVER), given, VERSION, HELP, lockStep)
+                .run(flags -> flags.stream()
+                        .filter(flag -> flag.matches("--(experimental|enable-v2).*"))
+                        .toList());
+    }
+
+    private static Server server(String words, Reader reader) {
         List<Assignment> keys = Stream.of(words.split(" ", -1))
                 .filter(word -> !word.isEmpty())
                 .map(word -> {
@@ -176,13 +219,9 @@ class EtcdImportTest {
                     return new Assignment(sides[0], sides[1], syntax, true);
                 })
                 .toList();
-        Server server = new Server(
+        return new Server(
                 keys,
-                Reader.SERVER,
+                reader,
                 Optional.of(new EtcdProvider().timeoutModel().deployments().get(0)));
-        return new EtcdImport(server, given, new EtcdVersion(3, 7, "3.7.4"), HELP, lockStep)
-                .run(flags -> flags.stream()
-                        .filter(flag -> flag.matches("--(experimental|enable-v2).*"))
-                        .toList());
     }
 }

@@ -45,19 +45,9 @@ class RenewedTokensTest {
     private final List<Use> expired = new CopyOnWriteArrayList<>();
     private final List<String> readWith = new CopyOnWriteArrayList<>();
     private volatile boolean learner;
+    private volatile boolean isolated;
     private final Server member = member();
-    private final PinnedChannel channel = PinnedChannel.open(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), member.getPort()),
-            Duration.ofSeconds(30),
-            EtcdErrors::kindOf,
-            Optional.empty(),
-            new RenewedTokens(
-                    new TokenLifetime(Duration.ofSeconds(3), true),
-                    method -> AuthenticateRequest.newBuilder()
-                            .setName(method.equals(LeaseGrpc.getLeaseGrantMethod()) ? "root" : "client")
-                            .build(),
-                    newest,
-                    expired::add));
+    private final PinnedChannel channel = open(new TokenLifetime(Duration.ofSeconds(3), true));
 
     RenewedTokensTest() throws IOException {}
 
@@ -133,6 +123,35 @@ class RenewedTokensTest {
                 .isTrue();
     }
 
+    @Test
+    void replacesAnExpiredJwtAtAMemberThatAnswersNoLogin() {
+        isolated = true;
+        known.add("second");
+        try (PinnedChannel withJwts = open(new TokenLifetime(Duration.ofMinutes(5), false))) {
+            EtcdLeases leases = new EtcdLeases(withJwts);
+            assertThatThrownBy(() -> leases.keepAlive(1)).hasMessageEndingWith("invalid auth token");
+
+            newest.put("client", "second");
+
+            assertThat(renews(leases)).isTrue();
+        }
+    }
+
+    private PinnedChannel open(TokenLifetime lifetime) {
+        return PinnedChannel.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), member.getPort()),
+                Duration.ofSeconds(30),
+                EtcdErrors::kindOf,
+                Optional.empty(),
+                new RenewedTokens(
+                        lifetime,
+                        method -> AuthenticateRequest.newBuilder()
+                                .setName(method.equals(LeaseGrpc.getLeaseGrantMethod()) ? "root" : "client")
+                                .build(),
+                        newest,
+                        expired::add));
+    }
+
     /** On a slow machine, a call may go out before the login has completed. */
     private static void renewEventually(EtcdLeases leases) {
         assertThat(Deadline.after(Duration.ofSeconds(30)).await(() -> renews(leases), Duration.ofMillis(1)))
@@ -167,6 +186,9 @@ class RenewedTokensTest {
     }
 
     private void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
+        if (isolated) {
+            return;
+        }
         if (learner) {
             out.onError(Status.FAILED_PRECONDITION.asException());
             return;
