@@ -328,7 +328,7 @@ final class CommandParser {
 
     /** Without a shell, only Kubernetes fills in a container's own variables; Compose takes those of its host. */
     private boolean expands(String word) {
-        return !literal && (!script.isEmpty() || word.startsWith("$("));
+        return !literal && !variables.isOfHost(word) && (!script.isEmpty() || word.startsWith("$("));
     }
 
     private boolean splits(String word) {
@@ -414,21 +414,24 @@ final class CommandParser {
                 ? !expand(variable, section).matches("(?s)(?:[-$`]|\\{[{%]|<%).*")
                 : Variables.nameOf(variable)
                         .flatMap(section::value)
+                        .filter(_ -> !variables.isOfHost(variable))
                         .filter(value -> !literal && section.isFinal() && !value.matches("(?s)[-$].*"))
                         .isPresent();
     }
 
     private String valueOfFlag(String value, Section section) {
-        if (script.isEmpty() && !value.contains("$(")) {
-            return value; // no shell fills in the container's own variables
-        }
-        if (section.kind == Kind.SERVER && !literal) {
+        if (section.kind == Kind.SERVER && fillsIn(value)) {
             variables.noteInFlag(value);
         }
         return expand(value, section);
     }
 
     private String expand(String value, Section section) {
-        return literal ? value : variables.expand(value, section);
+        return fillsIn(value) ? variables.expand(value, section) : value;
+    }
+
+    /** Returns whether a shell or Kubernetes replaces the container's own variables in a value. */
+    private boolean fillsIn(String value) {
+        return !literal && (!script.isEmpty() || value.contains("$("));
     }
 }

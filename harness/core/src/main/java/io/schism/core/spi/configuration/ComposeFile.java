@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,16 +47,29 @@ final class ComposeFile {
     /**
      * Returns the file with the values of the {@code .env} beside it. Other variables stay as they are.
      *
+     * @param allKeys whether all keys matter, and not only the timeouts, which a service can set whatever it extends
      * @throws UsageException if it may take servers or their keys from elsewhere
      */
-    Map<?, ?> resolve() {
+    Map<?, ?> resolve(boolean allKeys) {
         if (Documents.mappings(file).flatMap(map -> map.values().stream()).anyMatch(ComposeFile::hasVariable)) {
             files.read(".env")
                     .ifPresent(text -> ASSIGNMENT.matcher(text).results().forEach(this::assign));
         }
         Map<?, ?> resolved = variables.isEmpty() ? file : at(interpolate(file));
-        requireWhole(resolved);
+        if (allKeys) {
+            requireWhole(resolved);
+        }
+        requireNoOverride(at(resolved, "services"));
         return resolved;
+    }
+
+    /** Returns the names of the variables that the command of a service takes from the host. */
+    static Set<String> variablesInCommand(Map<?, ?> service) {
+        return VARIABLE.matcher(service.get("entrypoint") + " " + service.get("command"))
+                .results()
+                .flatMap(variable -> Stream.of(variable.group(1), variable.group(2)))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
     }
 
     private static boolean hasVariable(@Nullable Object node) {
@@ -116,6 +131,9 @@ final class ComposeFile {
         if (resolved.containsKey("include") && !hasServer) {
             throw askCompose("has include");
         }
+    }
+
+    private void requireNoOverride(Map<?, ?> services) {
         for (String name : files.overridesOfCompose()) {
             Map<?, ?> amended = at(
                     files.read(name).stream()

@@ -78,7 +78,7 @@ final class ConfigurationParser {
         this.program = program;
         variables = new Variables(program);
         commands = new CommandParser(this, variables, program, files);
-        documents = new DocumentParser(this, commands, program, files.isPresent());
+        documents = new DocumentParser(this, commands, variables, program, files.isPresent());
     }
 
     /**
@@ -92,7 +92,7 @@ final class ConfigurationParser {
         return parse(text, program, files, files);
     }
 
-    /** @param beside reads the other files of a systemd unit, even if only the timeouts matter */
+    /** @param beside reads the other files of a systemd unit or a Compose file, even if only the timeouts matter */
     static List<Section> parse(
             String text, String program, Optional<ReferencedFiles> files, Optional<ReferencedFiles> beside) {
         ConfigurationParser parser = new ConfigurationParser(program, files, beside);
@@ -171,9 +171,9 @@ final class ConfigurationParser {
         return files.isPresent();
     }
 
-    /** Returns the files beside the configuration, if all keys matter. */
-    Optional<ReferencedFiles> files() {
-        return files;
+    /** Returns the files beside the configuration, if it has been read from a file. */
+    Optional<ReferencedFiles> beside() {
+        return beside;
     }
 
     Section open(String name, Kind kind) {
@@ -203,7 +203,9 @@ final class ConfigurationParser {
                 section.refer(text, keys.getKey());
             }
         }
-        if (!text.isEmpty() && DATASTORE.matcher(key).matches()) {
+        // Only a client of the system is told its endpoints.
+        if (!text.isEmpty()
+                && (DATASTORE.matcher(key).matches() || (section.kind == Kind.VALUES && key.equals("endpoints")))) {
             section.referToDatastore(text);
         }
         if (CARRIER.matcher(key).matches() && Section.PLACEHOLDER.matcher(text).lookingAt()) {

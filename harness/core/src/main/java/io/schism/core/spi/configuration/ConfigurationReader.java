@@ -51,7 +51,8 @@ final class ConfigurationReader {
         keys = new KnownKeys(system, program);
         beside = files.or(() -> ReferencedFiles.ofUnit(path, text));
         try {
-            sections = ConfigurationParser.parse(text, program, files, beside);
+            sections = ConfigurationParser.parse(
+                    text, program, files, beside.or(() -> ReferencedFiles.ofCompose(path, text)));
         } catch (InputException e) {
             throw files.isPresent() ? e : incomplete(String.valueOf(e.getMessage()));
         }

@@ -61,6 +61,9 @@ final class ContainerParser {
             Lifecycle.beside(container.keys(), container.pod()).forEach(section.notRun::add);
             PodEnvironment environment = environment(container);
             environment.missing().forEach(name -> section.refer(name, Overrides.NOTHING));
+            if (parser.keepsAllKeys()) {
+                environment.missingValues().forEach(name -> section.refer(name, Overrides.NOTHING));
+            }
             environment
                     .variables()
                     .forEach(it -> parser.add(section, it.name(), it.value(), Syntax.VARIABLE, it.notation()));

@@ -56,6 +56,7 @@ final class DocumentParser {
 
     private final ConfigurationParser parser;
     private final CommandParser commands;
+    private final Variables variables;
     private final ContainerParser containers;
     private final ConfigMaps configMaps = new ConfigMaps();
     private final KeyOwners owners;
@@ -73,9 +74,11 @@ final class DocumentParser {
     /** Whether the text that is being read is JSON. */
     private boolean json;
 
-    DocumentParser(ConfigurationParser parser, CommandParser commands, String program, boolean allKeys) {
+    DocumentParser(
+            ConfigurationParser parser, CommandParser commands, Variables variables, String program, boolean allKeys) {
         this.parser = parser;
         this.commands = commands;
+        this.variables = variables;
         this.program = program;
         this.allKeys = allKeys;
         owners = new KeyOwners(program);
@@ -99,11 +102,11 @@ final class DocumentParser {
     void readHosts(Inventory inventory) {
         inventory
                 .clusters(program)
-                .forEach((group, hosts) -> hosts.forEach((name, variables) -> {
+                .forEach((group, hosts) -> hosts.forEach((name, keys) -> {
                     Section host = parser.open(name, Kind.HOST);
                     host.replicas = Inventory.count(name);
                     host.owner = new Owner(group, Count.LISTED, true);
-                    walkMembers("", variables, host);
+                    walkMembers("", keys, host);
                 }));
     }
 
@@ -128,13 +131,13 @@ final class DocumentParser {
     }
 
     private void readConfigMap(Map<?, ?> configMap) {
-        Section variables = parser.open(ConfigMaps.name(configMap), Kind.KEYS);
-        variables.owner = new Owner(DeclaredContainer.nameOf(configMap), Count.UNKNOWN, false);
+        Section values = parser.open(ConfigMaps.name(configMap), Kind.KEYS);
+        values.owner = new Owner(DeclaredContainer.nameOf(configMap), Count.UNKNOWN, false);
         ConfigMaps.data(configMap).forEach((key, text) -> {
             if (text.strip().contains("\n")) {
                 parser.add(parser.open(key, Kind.KEYS), key, text, Syntax.KEY);
             } else {
-                parser.add(variables, key, text, Syntax.VARIABLE, notationOf(text));
+                parser.add(values, key, text, Syntax.VARIABLE, notationOf(text));
             }
         });
     }
@@ -393,12 +396,14 @@ final class DocumentParser {
     }
 
     private void readCompose(String path, Map<?, ?> written, Section section) {
-        Map<?, ?> file = parser.files()
-                .<Map<?, ?>>map(files -> new ComposeFile(written, files, program, containers::isOwnImage).resolve())
+        Map<?, ?> file = parser.beside()
+                .<Map<?, ?>>map(
+                        files -> new ComposeFile(written, files, program, containers::isOwnImage).resolve(allKeys))
                 .orElse(written);
         at(file, "services")
-                .forEach((name, service) ->
-                        readContainer(DeclaredContainer.inCompose(String.valueOf(name), at(service), file)));
+                .forEach((name, service) -> variables.leaveToHost(
+                        ComposeFile.variablesInCommand(at(service)),
+                        () -> readContainer(DeclaredContainer.inCompose(String.valueOf(name), at(service), file))));
         walkMembers(path, without(file, "services|configs"), section);
     }
 
@@ -435,9 +440,9 @@ final class DocumentParser {
         try {
             Section section = containers.open(container);
             Map<Object, Object> others = containers.otherKeys(container, allKeys);
-            if (allKeys && others.get("environment") instanceof Map<?, ?> variables) {
+            if (allKeys && others.get("environment") instanceof Map<?, ?> environment) {
                 Map<Object, Object> named = new LinkedHashMap<>();
-                variables.forEach((name, value) -> named.put(name, value == null ? "$" + name : value));
+                environment.forEach((name, value) -> named.put(name, value == null ? "$" + name : value));
                 others.put("environment", named);
             }
             walkMembers("", others, section);

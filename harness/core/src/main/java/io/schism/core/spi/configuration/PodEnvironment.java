@@ -8,9 +8,11 @@ import io.schism.base.spi.text.InputLimit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,6 +24,7 @@ final class PodEnvironment {
 
     private final Map<String, Variable> variables = new LinkedHashMap<>();
     private final List<String> missing = new ArrayList<>();
+    private final Set<String> missingValues = new LinkedHashSet<>();
     private long expanded;
 
     /** A later source wins, and {@code env} wins against {@code envFrom}. */
@@ -45,6 +48,9 @@ final class PodEnvironment {
             }
             Optional<Map<String, String>> data =
                     source.isEmpty() ? Optional.empty() : configMaps.data("ConfigMap", namespace, text(source, "name"));
+            if (!source.isEmpty() && data.isEmpty()) {
+                missingValues.add("ConfigMap " + text(source, "name"));
+            }
             Optional<String> value = data.map(all -> all.get(text(source, "key")));
             if (value.isPresent() || data.isEmpty() || !text(source, "optional").equals("true")) {
                 set(name, value.orElse(ConfigMaps.UNKNOWN), Notation.NAME_AND_VALUE);
@@ -59,6 +65,11 @@ final class PodEnvironment {
     /** Returns the names of the sources that the file lacks. */
     List<String> missing() {
         return missing;
+    }
+
+    /** Returns the ConfigMaps that the file lacks, and from which single variables take their values. */
+    Set<String> missingValues() {
+        return missingValues;
     }
 
     /** Replaces each {@code $(NAME)} whose value is known so far, and {@code $$} with {@code $}. */

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /** Reads the files that a configuration refers to, such as a unit's {@code EnvironmentFile}. Not thread-safe. */
 final class ReferencedFiles {
     private static final Pattern UNIT_FILE = Pattern.compile("(\\S+\\.(?:service|container))(?:\\.\\w+)?");
+    private static final Pattern SERVICES = Pattern.compile("(?m)^services:");
 
     private final Path origin;
     private final Set<Path> opened = new LinkedHashSet<>();
@@ -35,6 +36,18 @@ final class ReferencedFiles {
         try {
             return Optional.of(Path.of(path))
                     .filter(file -> (UnitText.isIn(text) || DropIns.isOne(file)) && Files.isRegularFile(file))
+                    .map(ReferencedFiles::new);
+        } catch (InvalidPathException noFile) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the files of a text if it is a Compose file as it was written, and not what Compose made of it. */
+    static Optional<ReferencedFiles> ofCompose(String path, String text) {
+        try {
+            return Optional.of(Path.of(path))
+                    .filter(file -> SERVICES.matcher(text).find() && Files.isRegularFile(file))
+                    .filter(file -> TextFiles.read(file).equals(text))
                     .map(ReferencedFiles::new);
         } catch (InvalidPathException noFile) {
             return Optional.empty();

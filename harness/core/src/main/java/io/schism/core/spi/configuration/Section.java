@@ -159,6 +159,11 @@ final class Section {
         return values.getOrDefault(key, Optional.empty());
     }
 
+    /** Returns whether a key has any value. */
+    boolean has(String key) {
+        return value(key).isPresent() || values.containsKey(key);
+    }
+
     /** Removes the selected entries from an index on. */
     void remove(int from, Predicate<Entry> selected) {
         entries.subList(from, entries.size()).removeIf(selected);

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** Expands the variables of a section in its commands, and remembers which ones they have used. Not thread-safe. */
 final class Variables {
-    private static final Pattern VARIABLE = Pattern.compile("\\$(?:(\\w+)|[{(](\\w+)[})])");
+    private static final Pattern VARIABLE = Pattern.compile("\\$?\\$(?:(\\w+)|[{(](\\w+)(?:(:?-)([^{}]*+)(?=}))?[})])");
     private static final Pattern WHOLE_WORD = Pattern.compile("\\$?\\$(?:(\\w+)|[{(](\\w+)(?::?-)?[})])");
     private static final Pattern IN_UNIT = Pattern.compile("\\$\\$|\\$\\{(\\w+)}");
 
@@ -30,6 +30,9 @@ final class Variables {
     private final Set<String> used = new HashSet<>();
     private final Set<String> inValuesOfFlags = new HashSet<>();
     private long expanded;
+
+    /** The variables that Compose takes from its host before a shell sees the command that is being read. */
+    private Set<String> ofHost = Set.of();
 
     Variables(String program) {
         this.program = program;
@@ -85,16 +88,48 @@ final class Variables {
                 .map(value -> splits ? ShellWords.words(value) : List.of(oneArgument(word, value)));
     }
 
+    /** Reads a command in which these variables are the container's only after a doubled dollar sign. */
+    void leaveToHost(Set<String> names, Runnable reading) {
+        Set<String> outer = ofHost;
+        ofHost = names;
+        try {
+            reading.run();
+        } finally {
+            ofHost = outer;
+        }
+    }
+
+    /** Returns whether a word is a variable that the host fills in, whatever value the container has. */
+    boolean isOfHost(String word) {
+        Matcher variable = VARIABLE.matcher(word);
+        return variable.matches() && !word.startsWith("$$") && ofHost.contains(name(variable));
+    }
+
     /** Replaces the variables that the section sets. */
     String expand(String text, Section section) {
-        return VARIABLE.matcher(text)
-                .replaceAll(variable ->
-                        Matcher.quoteReplacement(value(name(variable), section).orElse(variable.group())));
+        return VARIABLE.matcher(text).replaceAll(variable -> Matcher.quoteReplacement(expand(variable, section)));
+    }
+
+    private String expand(MatchResult variable, Section section) {
+        if (isOfHost(variable.group())) {
+            return variable.group();
+        }
+        String name = name(variable);
+        Optional<String> value = value(name, section);
+        if (value.isPresent()) {
+            return value.get().isEmpty() && ":-".equals(variable.group(3)) ? variable.group(4) : value.get();
+        }
+        // The default does not apply to a variable that is set, even if it is unknown to what.
+        return variable.group(3) != null && section.has(name) ? "${" + name + "}" : variable.group();
     }
 
     /** Notes the variables in the value of a flag of the system. */
     void noteInFlag(String text) {
-        VARIABLE.matcher(text).results().map(Variables::name).forEach(inValuesOfFlags::add);
+        VARIABLE.matcher(text)
+                .results()
+                .filter(variable -> !isOfHost(variable.group()))
+                .map(Variables::name)
+                .forEach(inValuesOfFlags::add);
     }
 
     /**

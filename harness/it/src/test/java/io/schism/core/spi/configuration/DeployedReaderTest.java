@@ -401,6 +401,88 @@ class DeployedReaderTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            M=7 | ${N}           | ${N}
+            M=7 | $N             | $N
+            M=7 | ${N:-5}        | 5
+            N=7 | ${N}           | 7
+            N=7 | $$N            | 1
+            N=7 | $${N:-5}       | 1
+            M=7 | $$N --name=$N  | 1
+            """)
+    void aShellInComposeSeesTheContainersVariableOnlyAfterTwoDollarSigns(String file, String value, String expected)
+            throws IOException {
+        Files.writeString(directory.resolve(".env"), file);
+
+        Deployed deployed = read("services: {a: {image: etcd, environment: {N: 1}, command: [sh, -c, 'etcd --max-wals="
+                + value + "']}}");
+
+        assertThat(keys(deployed, Syntax.FLAG)).first().isEqualTo("max-wals=" + expected);
+    }
+
+    @Test
+    void composeTakesNeitherFlagsNorOtherVariablesFromTheContainer() {
+        Deployed deployed = read("""
+                services:
+                  a:
+                    image: etcd
+                    environment: [N=1, ETCD_MAX_WALS=$N, MORE=--unsafe-no-fsync]
+                    command: [sh, -c, etcd $MORE]
+                """);
+
+        assertThat(keys(deployed, Syntax.FLAG)).isEmpty();
+        assertThat(keys(deployed, Syntax.VARIABLE)).contains("ETCD_MAX_WALS=$N");
+        assertThat(deployed.unread()).containsExactly("$MORE");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            N=7                     | ${N:-5} | 7
+            N=7                     | ${N-5}  | 7
+            N=                      | ${N:-5} | 5
+            M=7                     | ${N:-5} | 5
+            N=${N:-6}               | ${N:-5} | 6
+            if true; then N=7; fi   | ${N:-5} | $N
+            N=6~N=7                 | ${N:-5} | ${N}
+            """)
+    void aScriptTakesADefaultOnlyForAVariableThatIsNotSet(String before, String value, String expected) {
+        assertThat(keys(read(before + "~etcd --max-wals=" + value), Syntax.FLAG))
+                .containsExactly("max-wals=" + expected);
+    }
+
+    @Test
+    void tuneReadsTheFilesBesideAComposeFileUnlessComposeHasResolvedIt() throws IOException {
+        String text = "services:\n  a: {image: etcd, command: 'etcd --election-timeout=${WAIT:-1000}'}\n";
+        String rendered = text.replace("${WAIT:-1000}", "3000");
+        String path = Files.writeString(directory.resolve("compose.yaml"), text).toString();
+        Files.writeString(directory.resolve(".env"), "WAIT=3000");
+        Configuration expected = Configuration.read("", rendered, ETCD, Optional.empty());
+
+        assertThat(Configuration.read(path, text, ETCD, Optional.empty()).timeouts())
+                .isEqualTo(expected.timeouts());
+
+        Files.writeString(directory.resolve("compose.override.yml"), "services: {a: {command: etcd}}");
+        assertThatThrownBy(() -> Configuration.read(path, text, ETCD, Optional.empty()))
+                .hasMessageStartingWith("is amended by compose.override.yml");
+        assertThat(Configuration.read(path, rendered, ETCD, Optional.empty()).timeouts())
+                .isEqualTo(expected.timeouts());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {KUBEADM + "etcd:~  endpoints: [http://a:2379]", "etcd:~  endpoints: http://a:2379"})
+    void aProductThatIsToldTheEndpointsRunsNoServer(String text) {
+        assertThatThrownBy(() -> read(text)).hasMessageStartingWith("uses an external datastore");
+    }
+
+    @Test
+    void namesAMissingConfigMapThatHoldsTheValueOfAVariable() {
+        Deployed deployed =
+                read(set("a", 3, "env: [{name: ETCD_MAX_WALS, valueFrom: {configMapKeyRef: {name: m, key: k}}}]"));
+
+        assertThat(deployed.unread()).containsExactly("ConfigMap m");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"extends: a", "extends: {service: a}", "extends: {file: etcd.yaml, service: member}"})
     void aServiceThatMayExtendAServerIsLeftToCompose(String keys) {
         assertThatThrownBy(() -> read("services: {a: {image: etcd}, b: {" + keys + "}}"))
