@@ -28,27 +28,31 @@ public record SettingsComparison(SortedSet<String> compared, SortedSet<String> u
     private static final String SCOPE_ID = "the settings that the servers log";
     private static final long START_BYTES = 1 << 20;
 
-    /** Reads the logs under {@code nodes/NODE/} of a run directory. Returns empty if the test configures no node. */
-    public static Optional<SettingsComparison> of(LoggedSettings system, Path run) {
+    /**
+     * Reads the logs under {@code nodes/NODE/} of a run directory. Returns empty if the test configures no node.
+     *
+     * @param initial the nodes with which the run has started; one that joins may run another version
+     */
+    public static Optional<SettingsComparison> of(LoggedSettings system, Path run, List<String> initial) {
         Map<String, String> intended = system.intendedSettings();
         if (intended.isEmpty()) {
             return Optional.empty();
         }
         SortedSet<String> compared = new TreeSet<>();
         Map<String, List<String>> nodesByDifference = new LinkedHashMap<>();
-        loggedByNode(system, run)
-                .forEach((node, logged) -> intended.forEach((name, value) -> {
-                    String actual = logged.get(name);
-                    if (actual != null) {
-                        compared.add(name);
-                        if (!system.isSameValue(value, actual)) {
-                            nodesByDifference
-                                    .computeIfAbsent(
-                                            name + "=" + actual + " instead of " + value, _ -> new ArrayList<>())
-                                    .add(node);
-                        }
-                    }
-                }));
+        Map<String, Map<String, String>> byNode = loggedByNode(system, run);
+        byNode.keySet().retainAll(initial);
+        byNode.forEach((node, logged) -> intended.forEach((name, value) -> {
+            String actual = logged.get(name);
+            if (actual != null) {
+                compared.add(name);
+                if (!system.isSameValue(value, actual)) {
+                    nodesByDifference
+                            .computeIfAbsent(name + "=" + actual + " instead of " + value, _ -> new ArrayList<>())
+                            .add(node);
+                }
+            }
+        }));
         SortedSet<String> unlogged = new TreeSet<>(intended.keySet());
         unlogged.removeAll(compared);
         return Optional.of(new SettingsComparison(

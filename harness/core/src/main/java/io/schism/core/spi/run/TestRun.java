@@ -158,7 +158,7 @@ public final class TestRun {
         }
         Optional<InputException> mistake = load.finish();
         sweep.catchUp();
-        compareSettings(directory);
+        compareSettings(directory, info.nodes());
         Observed observed = scope.addTo(
                 failFast.confirm(conclusion.check(failedFast())),
                 recording.checking.options().checkers());
@@ -251,9 +251,9 @@ public final class TestRun {
     }
 
     /** Asks the servers' logs whether the user's settings were in force. */
-    private void compareSettings(RunDirectory directory) {
+    private void compareSettings(RunDirectory directory, List<String> nodes) {
         if (configuration().get(TestKey.KEEP_SETTINGS) && run.system() instanceof LoggedSettings system) {
-            SettingsComparison.of(system, directory.path()).ifPresent(comparison -> {
+            SettingsComparison.of(system, directory.path(), nodes).ifPresent(comparison -> {
                 comparison.problem().ifPresent(reason -> run.problems().add(Problem.Kind.SHORTFALL, reason));
                 scope.add(comparison.scope());
                 run.progressLog().accept(comparison.describe());

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SettingsComparisonTest {
     private static final Map<String, String> INTENDED = Map.of("sync", "on", "cache", "5");
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     @TempDir
     Path run;
@@ -51,13 +52,19 @@ class SettingsComparisonTest {
     }
 
     @Test
+    void leavesOutANodeThatJoinedLater() throws IOException {
+        assertThat(compare("sync=on", "sync=on", "sync=on", "sync=off").problem())
+                .isEmpty();
+    }
+
+    @Test
     void leavesAGapIfNoNodeLogsItsSettings() throws IOException {
         assertThat(compare("started").scope().isGap()).isTrue();
     }
 
     @Test
     void comparesNothingIfTheTestConfiguresNoNode() {
-        assertThat(SettingsComparison.of(new Server(Map.of()), run)).isEmpty();
+        assertThat(SettingsComparison.of(new Server(Map.of()), run, NODES)).isEmpty();
     }
 
     private SettingsComparison compare(String... logs) throws IOException {
@@ -65,6 +72,6 @@ class SettingsComparisonTest {
             Path node = Files.createDirectories(run.resolve("nodes/n" + (i + 1)));
             Files.writeString(node.resolve("server.log"), logs[i] + "\n");
         }
-        return SettingsComparison.of(new Server(INTENDED), run).orElseThrow();
+        return SettingsComparison.of(new Server(INTENDED), run, NODES).orElseThrow();
     }
 }
