@@ -131,7 +131,7 @@ record FirstFailure(History history, Model model, Object initial, NullRead nullR
             BudgetMeter steps = meter.withSteps(STEPS_PER_PREFIX);
             // Confirming the reported failure in a window saves searching the whole prefix again.
             result = reported ? new Refutation(prefix, steps).endingWith(prefix.returnedAt(whole.failing()), 0) : null;
-            return result != null ? result : Portfolio.decide(prefix, initial, steps);
+            return result != null ? result : Portfolio.decide(prefix, initial, Thresholds.DEFAULT, steps);
         } catch (BudgetExceededException e) {
             return null;
         }

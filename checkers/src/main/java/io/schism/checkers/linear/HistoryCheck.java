@@ -68,13 +68,13 @@ final class HistoryCheck {
     }
 
     /** Checks all calls on a key. */
-    KeyResult check(@Nullable Object key, BudgetMeter meter) {
+    KeyResult check(@Nullable Object key, Thresholds thresholds, BudgetMeter meter) {
         meter.checkTime();
         Calls calls = callsOn(key);
         long[] ends = IntStream.range(0, calls.size())
                 .mapToLong(call -> end(history, calls.invoked(call)))
                 .toArray();
-        return new KeyResult(calls, ends, checkKey(calls, initial, meter));
+        return new KeyResult(calls, ends, checkKey(calls, initial, thresholds, meter));
     }
 
     private static long end(History history, int invocation) {
@@ -141,8 +141,12 @@ final class HistoryCheck {
 
     /** Checks the calls on one key with the fastest algorithm that applies to them. */
     static SearchResult checkKey(Calls calls, Object initial, BudgetMeter meter) {
+        return checkKey(calls, initial, Thresholds.DEFAULT, meter);
+    }
+
+    static SearchResult checkKey(Calls calls, Object initial, Thresholds thresholds, BudgetMeter meter) {
         SearchResult result = checkWithoutSearch(calls, initial, meter);
-        return result != null ? result : Portfolio.decide(calls, initial, meter);
+        return result != null ? result : Portfolio.decide(calls, initial, thresholds, meter);
     }
 
     /** Checks the calls on one key if an algorithm that needs no search applies to them, and returns null if not. */

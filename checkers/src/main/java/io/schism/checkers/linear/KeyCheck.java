@@ -60,11 +60,10 @@ final class KeyCheck {
     /**
      * What the keys of one check have in common.
      *
-     * @param windowCalls the maximum number of new calls in a window
      * @param frontiers a thread-safe pool of frontiers without pending calls, by their states; most retired keys can
      *     share them
      */
-    record Shared(Object initial, int windowCalls, Map<List<Object>, Frontier> frontiers) {
+    record Shared(Object initial, Thresholds thresholds, Map<List<Object>, Frontier> frontiers) {
         private static final int MAX_POOLED = 1024;
 
         Frontier pooled(Frontier frontier) {
@@ -256,7 +255,7 @@ final class KeyCheck {
         while (is(Status.WINDOWED)) {
             int to = from;
             while (to < all.size()
-                    && to - from < shared.windowCalls
+                    && to - from < shared.thresholds.windowCalls()
                     && all.get(to).invoked() < cut) {
                 to++;
             }
@@ -280,10 +279,10 @@ final class KeyCheck {
             dormant = new DormantCalls();
         }
         Window window = new Window(start, dormant == null ? added : dormant.select(start.pending(), added), cut);
-        Window.WindowResult outcome = attempt(window, register, meter);
+        Window.WindowResult outcome = attempt(window, register, shared, meter);
         if (outcome == null && spentGreedily == null) {
             spentGreedily = new ArrayList<>();
-            outcome = attempt(window, register, meter);
+            outcome = attempt(window, register, shared, meter);
         }
         if (outcome instanceof Window.Passed passed) {
             frontier = shared.pooled(passed.frontier());
@@ -325,9 +324,9 @@ final class KeyCheck {
     }
 
     /** Returns the outcome of the window, or null if it needs too many configurations or the time is up. */
-    private Window.@Nullable WindowResult attempt(Window window, boolean register, BudgetMeter meter) {
+    private Window.@Nullable WindowResult attempt(Window window, boolean register, Shared shared, BudgetMeter meter) {
         try {
-            return window.search(spentGreedily != null, !register, meter.share(1));
+            return window.search(spentGreedily != null, !register, shared.thresholds.window(), meter.share(1));
         } catch (BudgetExceededException e) {
             return null;
         }
@@ -383,7 +382,8 @@ final class KeyCheck {
                     ? new long[0]
                     : buffer.stream().mapToLong(Call::index).toArray();
             forget();
-            conclude(new HistoryCheck.KeyResult(all, ends, HistoryCheck.checkKey(all, shared.initial, meter)));
+            SearchResult result = HistoryCheck.checkKey(all, shared.initial, shared.thresholds, meter);
+            conclude(new HistoryCheck.KeyResult(all, ends, result));
         }
     }
 

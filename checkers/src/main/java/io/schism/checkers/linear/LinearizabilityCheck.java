@@ -43,16 +43,6 @@ import org.jspecify.annotations.Nullable;
 final class LinearizabilityCheck implements IncrementalCheck {
     private static final int MAX_LISTED_KEYS = 16;
 
-    /**
-     * How much work accumulates before it is done.
-     *
-     * @param batchCalls the number of calls, on all keys, after which the keys are advanced
-     * @param windowCalls the maximum number of new calls in one {@link Window}
-     */
-    record Sizes(int batchCalls, int windowCalls) {
-        static final Sizes DEFAULT = new Sizes(1 << 17, 1 << 11);
-    }
-
     private final String checker;
     private final Model model;
     private final NullRead nullRead;
@@ -88,14 +78,14 @@ final class LinearizabilityCheck implements IncrementalCheck {
             NullRead nullRead,
             Budget budget,
             HistoryArchive archive,
-            Sizes sizes) {
+            Thresholds thresholds) {
         this.checker = checker;
         this.model = model;
         this.nullRead = nullRead;
         this.budget = budget;
         this.archive = new ArchivedKeys(archive, budget.bytes());
-        this.batchCalls = sizes.batchCalls;
-        this.shared = new KeyCheck.Shared(initial, sizes.windowCalls, new ConcurrentHashMap<>());
+        this.batchCalls = thresholds.batchCalls();
+        this.shared = new KeyCheck.Shared(initial, thresholds, new ConcurrentHashMap<>());
     }
 
     @Override
@@ -308,7 +298,7 @@ final class LinearizabilityCheck implements IncrementalCheck {
             }
             forEach(group, (key, meter) -> {
                 if (whole.covers(key.key, key.invocations)) {
-                    key.conclude(whole.check(key.key, meter));
+                    key.conclude(whole.check(key.key, shared.thresholds(), meter));
                 }
             });
         }

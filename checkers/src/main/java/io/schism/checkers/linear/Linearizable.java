@@ -60,11 +60,11 @@ public final class Linearizable implements IncrementalChecker {
 
     @Override
     public IncrementalCheck start(Budget budget, HistoryArchive archive) {
-        return start(budget, archive, LinearizabilityCheck.Sizes.DEFAULT);
+        return start(budget, archive, Thresholds.DEFAULT);
     }
 
-    IncrementalCheck start(Budget budget, HistoryArchive archive, LinearizabilityCheck.Sizes sizes) {
-        return new LinearizabilityCheck(name(), model, initial, nullRead, budget, archive, sizes);
+    IncrementalCheck start(Budget budget, HistoryArchive archive, Thresholds thresholds) {
+        return new LinearizabilityCheck(name(), model, initial, nullRead, budget, archive, thresholds);
     }
 
     /** Configures a {@link Linearizable} checker. Not thread-safe. */

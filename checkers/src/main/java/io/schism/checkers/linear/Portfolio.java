@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * keys are decided in the first turn of the exact search. Single use; not thread-safe.
  */
 final class Portfolio {
-    private static final long FIRST_TURN = 1 << 20;
-    private static final long FIRST_TURN_PER_CALL = 200;
-
     /** The effort of the greedy search relative to that of the exact one, which is rarely the first to finish. */
     private static final int GREEDY_FACTOR = 4;
 
@@ -44,19 +41,19 @@ final class Portfolio {
      *
      * @throws BudgetExceededException if no algorithm decides; the message says how far the calls were verified
      */
-    static SearchResult decide(Calls calls, Object initial, BudgetMeter meter) {
+    static SearchResult decide(Calls calls, Object initial, Thresholds thresholds, BudgetMeter meter) {
         Portfolio portfolio = new Portfolio(UnobservedCalls.drop(calls), initial, meter);
         try {
-            return portfolio.takeTurns();
+            return portfolio.takeTurns(thresholds.firstTurn());
         } catch (BudgetExceededException e) {
             throw new BudgetExceededException(e.getMessage() + " (" + portfolio.describeProgress() + ")");
         }
     }
 
-    private SearchResult takeTurns() {
+    private SearchResult takeTurns(Thresholds.Effort firstTurn) {
         Refutation refutation = new Refutation(calls, meter);
         boolean greedyFailed = false;
-        for (long effort = FIRST_TURN + FIRST_TURN_PER_CALL * calls.size(); ; effort *= 2) {
+        for (long effort = firstTurn.forCalls(calls.size()); ; effort *= 2) {
             SearchResult result = exact.advance(Calls.NEVER, effort);
             if (result != null) {
                 return exact.locate(result, initial);

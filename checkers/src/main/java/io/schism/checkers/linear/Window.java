@@ -18,10 +18,6 @@ import java.util.Map;
  * are.
  */
 final class Window {
-    // The limit of the search, in the units of Search.effort.
-    private static final long MAX_EFFORT = 1 << 22;
-    private static final long MAX_EFFORT_PER_CALL = 5_000;
-
     /** The pending calls of the previous frontier, followed by the new calls. */
     private final List<Call> calls;
 
@@ -64,7 +60,7 @@ final class Window {
      * @param keepUnused whether unused indeterminate calls stay in the frontier
      * @throws BudgetMeter.BudgetExceededException if the window needs too many configurations
      */
-    WindowResult search(boolean greedy, boolean keepUnused, BudgetMeter meter) {
+    WindowResult search(boolean greedy, boolean keepUnused, Thresholds.Effort limit, BudgetMeter meter) {
         Calls numbered = numbered(calls);
         BitSet remaining = new BitSet();
         int end = -1;
@@ -76,7 +72,7 @@ final class Window {
             }
         }
         Search search = new Search(numbered, start.configurations(), greedy, meter);
-        SearchResult result = search.runUntil(end, MAX_EFFORT + MAX_EFFORT_PER_CALL * calls.size());
+        SearchResult result = search.runUntil(end, limit.forCalls(calls.size()));
         return result.isInvalid()
                 ? new Failed(calls.get(numbered.returnedAt(result.failing())))
                 : passed(remaining, search.configurations(remaining), keepUnused);

@@ -12,7 +12,6 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.checkers.linear.LinearizabilityCheck.Sizes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -49,7 +48,8 @@ class ExplanationTest {
     }
 
     private IncrementalCheck feed(String model, HistoryArchive archive) {
-        IncrementalCheck check = Linearizable.of(Models.named(model)).start(BUDGET, archive, new Sizes(512, 128));
+        IncrementalCheck check =
+                Linearizable.of(Models.named(model)).start(BUDGET, archive, Thresholds.ofSizes(512, 128));
         operations.forEach(check::accept);
         return check;
     }

@@ -12,7 +12,6 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.checkers.linear.LinearizabilityCheck.Sizes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -89,7 +88,7 @@ class FailedCompareAndSetTest {
             List<Step> steps = randomSteps(new Random(seed), values);
             History history = history(steps, ErrorKind.PRECONDITION_FAILED, model.equals("versioned-register"));
             Verdict expected = linearizable(steps, new BitSet(), null) ? Verdict.VALID : Verdict.INVALID;
-            IncrementalCheck windowed = checker.start(BUDGET, HistoryArchive.of(history), new Sizes(3, 2));
+            IncrementalCheck windowed = checker.start(BUDGET, HistoryArchive.of(history), Thresholds.ofSizes(3, 2));
             for (Operation operation : history.operations()) {
                 windowed.accept(operation);
                 assertThat(windowed.violated() && expected == Verdict.VALID)

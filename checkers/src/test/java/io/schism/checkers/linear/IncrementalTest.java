@@ -14,7 +14,6 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.checkers.linear.LinearizabilityCheck.Sizes;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
@@ -73,7 +72,8 @@ class IncrementalTest {
                             ReferenceModel.named(model), random, 2 + random.nextInt(5), 6 + random.nextInt(40));
                 },
                 history -> {
-                    IncrementalCheck check = checker.start(BUDGET, HistoryArchive.of(history), new Sizes(3, 2));
+                    IncrementalCheck check =
+                            checker.start(BUDGET, HistoryArchive.of(history), Thresholds.ofSizes(3, 2));
                     history.operations().forEach(check::accept);
                     return check.finish().verdict();
                 });
@@ -134,7 +134,7 @@ class IncrementalTest {
             if (history.operations().stream().noneMatch(operation -> operation.type() == Type.OK)) {
                 continue;
             }
-            Sizes sizes = new Sizes(1 + random.nextInt(6), 1 + random.nextInt(4));
+            Thresholds sizes = Thresholds.ofSizes(1 + random.nextInt(6), 1 + random.nextInt(4));
             IncrementalCheck check = checker.start(BUDGET, HistoryArchive.of(history), sizes);
             boolean violated = false;
             for (Operation operation : history.operations()) {
@@ -182,7 +182,7 @@ class IncrementalTest {
         String release = "7 invoke release\n7 ok release\n";
         for (int releases = 1; releases <= 2; releases++) {
             IncrementalCheck check =
-                    Linearizable.of(Models.named(model)).start(BUDGET, NO_ARCHIVE, new Sizes(100, 100));
+                    Linearizable.of(Models.named(model)).start(BUDGET, NO_ARCHIVE, Thresholds.ofSizes(100, 100));
             Lines.history(lines + release.repeat(releases)).operations().forEach(check::accept);
 
             assertThat(check.violated()).isEqualTo(releases == 2);
@@ -350,7 +350,7 @@ class IncrementalTest {
         }
 
         IncrementalCheck feed(Linearizable checker, Budget budget, HistoryArchive archive) {
-            IncrementalCheck check = checker.start(budget, archive, new Sizes(64, 16));
+            IncrementalCheck check = checker.start(budget, archive, Thresholds.ofSizes(64, 16));
             operations.forEach(check::accept);
             return check;
         }

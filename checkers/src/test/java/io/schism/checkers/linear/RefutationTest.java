@@ -113,7 +113,7 @@ class RefutationTest {
         Calls calls = DifferentialTest.calls(REGISTER, tooConcurrent().history());
         BudgetMeter meter = BudgetMeter.start(BUDGET).withSteps(20);
 
-        assertThatThrownBy(() -> Portfolio.decide(calls, REGISTER.initial(null), meter))
+        assertThatThrownBy(() -> Portfolio.decide(calls, REGISTER.initial(null), Thresholds.DEFAULT, meter))
                 .hasMessageMatching(".*verified the first \\d+ of " + calls.size()
                         + " ok operations; at that point, \\d{2,3} were concurrent, and 0 indeterminate.*");
     }
