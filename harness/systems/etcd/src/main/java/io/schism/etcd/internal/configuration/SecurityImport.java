@@ -48,13 +48,13 @@ final class SecurityImport {
     static Map<String, String> of(
             Server server, Map<String, Flag> flags, Map<String, String> given, boolean lockStep, KeyAccount account) {
         SecurityImport security = new SecurityImport(server, flags, given, lockStep, account);
+        if (!lockStep && !given.containsKey(EtcdSettings.TLS.name())) {
+            security.secureConnections();
+        }
         flags.values().stream()
                 .filter(flag -> CERTIFICATES.matcher(flag.name()).matches())
                 .forEach(security::replaceCertificate);
         security.authenticate();
-        if (!lockStep && !given.containsKey(EtcdSettings.TLS.name())) {
-            security.secureConnections();
-        }
         return security.settings;
     }
 
@@ -69,6 +69,10 @@ final class SecurityImport {
                 || (name.startsWith("peer-") && given.containsKey(EtcdSettings.PEER_TLS.name()));
         if (lockStep || overridden) {
             account.drop(flag.source(), lockStep ? PLAIN : EtcdImport.OVERRIDDEN);
+        } else if (isUnknownSwitch(flag)) {
+            account.drop(flag.source(), "the file leaves the value to a variable; give it with --set tls");
+        } else if (!(name.startsWith("peer-") ? encryptsPeers() : encryptsClients())) {
+            account.ignore(flag.source(), "those connections have no TLS");
         } else if (name.endsWith("crl-file")) {
             account.drop(flag.source(), "the run revokes no certificate");
         } else {
@@ -164,8 +168,8 @@ final class SecurityImport {
                     "the mutual TLS of " + server.deployment().orElseThrow().id(),
                     EQUIVALENT);
         }
-        boolean clients = product || isEncrypted("listen-client-urls", "cert-file", "auto-tls");
-        boolean peers = product || isEncrypted("listen-peer-urls", "peer-cert-file", "peer-auto-tls");
+        boolean clients = encryptsClients();
+        boolean peers = encryptsPeers();
         // With a trusted CA, etcd demands a certificate even without client-cert-auth.
         boolean mutual = product || isOn("client-cert-auth") || isOn("trusted-ca-file");
         boolean auto = isOn("peer-auto-tls") && !isOn("peer-cert-file");
@@ -177,6 +181,14 @@ final class SecurityImport {
         }
     }
 
+    private boolean encryptsClients() {
+        return server.reader() == Reader.PRODUCT || isEncrypted("listen-client-urls", "cert-file", "auto-tls");
+    }
+
+    private boolean encryptsPeers() {
+        return server.reader() == Reader.PRODUCT || isEncrypted("listen-peer-urls", "peer-cert-file", "peer-auto-tls");
+    }
+
     /** The scheme decides, as it does for etcd. Without one, the certificate does. */
     private boolean isEncrypted(String urls, String certificate, String automatic) {
         String listed = find(urls).map(Flag::value).orElse("");
@@ -184,7 +196,12 @@ final class SecurityImport {
     }
 
     private boolean isOn(String name) {
-        return find(name).filter(Flag::isOn).isPresent();
+        return find(name).filter(flag -> flag.isOn() && !isUnknownSwitch(flag)).isPresent();
+    }
+
+    /** A variable in the place of a path still shows that there is a file, but one for a switch shows nothing. */
+    private static boolean isUnknownSwitch(Flag flag) {
+        return !flag.source().resolved() && flag.name().matches(".*(client-cert-auth|auto-tls)");
     }
 
     private Optional<Flag> find(String name) {

@@ -157,6 +157,22 @@ class EtcdImportTest {
     }
 
     @Test
+    void guessesNoTlsFromASwitchThatIsLeftToAVariable() {
+        Imported imported = imported("ETCD_PEER_AUTO_TLS=$(AUTO)", Map.of(), false);
+
+        assertThat(imported.settings()).doesNotContainKeys("tls", "peer-tls");
+        assertThat(imported.account().subjects(Fate.DROPPED)).containsExactly("ETCD_PEER_AUTO_TLS");
+    }
+
+    @Test
+    void claimsNoEquivalentOfACertificateThatNoConnectionUses() {
+        Imported imported = imported("--listen-client-urls=http://a:1 --cert-file=/a", Map.of(), false);
+
+        assertThat(imported.settings()).doesNotContainKey("tls");
+        assertThat(imported.account().subjects(Fate.IGNORED)).containsExactly("cert-file");
+    }
+
+    @Test
     void refusesARejectedFlagUnlessItWasRenamed() {
         assertThatThrownBy(() -> imported("--enable-v2=true", Map.of(), false))
                 .hasMessageStartingWith("has --enable-v2=true, which etcd 3.7.4 rejects");
@@ -216,7 +232,7 @@ class EtcdImportTest {
                     Syntax syntax = word.startsWith("--")
                             ? Syntax.FLAG
                             : word.startsWith("ETCD") ? Syntax.VARIABLE : Syntax.KEY;
-                    return new Assignment(sides[0], sides[1], syntax, true);
+                    return new Assignment(sides[0], sides[1], syntax, !word.contains("$"));
                 })
                 .toList();
         return new Server(
