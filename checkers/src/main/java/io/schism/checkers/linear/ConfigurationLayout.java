@@ -52,7 +52,7 @@ final class ConfigurationLayout {
      */
     final long[] guards;
 
-    /** The word that holds each action's counter, or -1 if no indeterminate call has that action. */
+    /** The word that holds each action's counter, or -1 if its indeterminate calls are not counted. */
     private final int[] countWord;
 
     private final int[] countShift;
@@ -64,9 +64,9 @@ final class ConfigurationLayout {
     private final Calls calls;
     private final boolean greedy;
 
-    ConfigurationLayout(Calls calls, int[] events, boolean greedy) {
+    ConfigurationLayout(Calls calls, int[] events, Indeterminacy mode) {
         this.calls = calls;
-        this.greedy = greedy;
+        this.greedy = mode == Indeterminacy.GREEDY;
         slot = new int[calls.size()];
         int[] slotCounts = slots(calls, events);
         changes = 1;
@@ -78,7 +78,7 @@ final class ConfigurationLayout {
         int actions = calls.actions().size();
         int[] indeterminateCounts = new int[actions];
         for (int call = 0; call < calls.size(); call++) {
-            if (!calls.ok(call)) {
+            if (!calls.ok(call) && mode != Indeterminacy.REUSED) {
                 indeterminateCounts[calls.action(call)]++;
             }
         }
@@ -111,6 +111,9 @@ final class ConfigurationLayout {
 
     /** Records in a configuration that one more indeterminate call with this action has taken effect. */
     void spend(long[] configuration, int action, boolean overwrites) {
+        if (countWord[action] < 0) {
+            return;
+        }
         configuration[countWord[action]] += 1L << countShift[action];
         // An overwrite is legal in every state, so it is more likely to be needed later than another call.
         configuration[cost] += overwrites ? 3 : 1;
@@ -118,7 +121,7 @@ final class ConfigurationLayout {
 
     /** Returns how many indeterminate calls with this action have taken effect in the configuration at the offset. */
     long spent(long[] configurations, int offset, int action) {
-        return (configurations[offset + countWord[action]] >>> countShift[action]) & ((1L << countWidth[action]) - 1);
+        return countWord[action] < 0 ? 0 : (configurations[offset + countWord[action]] >>> countShift[action]) & ((1L << countWidth[action]) - 1);
     }
 
     /**

@@ -200,7 +200,7 @@ final class HistoryShrinker {
         spend(size);
         try {
             Search search = Search.start(
-                    UnobservedCalls.drop(select(kept)), initial, false, meter.withSteps(STEPS_PER_ATTEMPT + 2L * size));
+                    UnobservedCalls.drop(select(kept)), initial, Indeterminacy.EXACT, meter.withSteps(STEPS_PER_ATTEMPT + 2L * size));
             SearchResult result = search.advance(Calls.NEVER, EFFORT_PER_ATTEMPT + EFFORT_PER_CALL * size);
             work += search.effort() / EFFORT_PER_WORK;
             return result != null && result.isInvalid()
@@ -265,7 +265,7 @@ final class HistoryShrinker {
 
     private boolean possible(Probe probe) {
         Calls probed = all.with(Map.of(target, probe));
-        Search search = Search.start(UnobservedCalls.drop(probed), initial, false, meter.share(1));
+        Search search = Search.start(UnobservedCalls.drop(probed), initial, Indeterminacy.EXACT, meter.share(1));
         boolean possible = !search.runUntil(Calls.NEVER, effortForStates).isInvalid();
         effortForStates -= search.effort();
         return possible;

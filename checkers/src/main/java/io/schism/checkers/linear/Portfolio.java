@@ -8,12 +8,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the calls on one key with three algorithms that take turns until one has a verdict:
+ * Decides the calls on one key with algorithms that take turns until one has a verdict:
  *
  * <ul>
  *   <li>the exact {@link Search}, which is exponential in the concurrent and the distinct indeterminate calls;
- *   <li>its {@linkplain ConfigurationLayout#covers greedy variant}, which proves only that calls are valid;
- *   <li>a {@link Refutation}, which proves only that they are invalid, and starts where the greedy search failed.
+ *   <li>its {@linkplain Indeterminacy#GREEDY greedy variant}, which proves only that calls are valid;
+ *   <li>once that has failed, the variant that {@linkplain Indeterminacy#REUSED reuses} indeterminate calls, which
+ *       proves only that they are invalid;
+ *   <li>a {@link Refutation}, which does the same for short windows, and starts where the greedy search failed.
  * </ul>
  *
  * <p>Turns are measured in {@linkplain Search#effort effort} rather than time, so the result is deterministic. Most
@@ -28,12 +30,13 @@ final class Portfolio {
     private final BudgetMeter meter;
     private final Search exact;
     private @Nullable Search greedy;
+    private @Nullable Search reusing;
 
     private Portfolio(Calls calls, Object initial, BudgetMeter meter) {
         this.calls = calls;
         this.initial = initial;
         this.meter = meter;
-        this.exact = Search.start(calls, initial, false, meter);
+        this.exact = Search.start(calls, initial, Indeterminacy.EXACT, meter);
     }
 
     /**
@@ -59,12 +62,18 @@ final class Portfolio {
                 return exact.locate(result, initial);
             }
             if (greedy == null && distinctIndeterminate(Calls.NEVER) > 1) {
-                greedy = Search.start(calls, initial, true, meter.share(1));
+                greedy = Search.start(calls, initial, Indeterminacy.GREEDY, meter.share(1));
             }
             result = greedy == null || greedyFailed ? null : greedy.advance(Calls.NEVER, GREEDY_FACTOR * effort);
             if (result != null && result.isInvalid()) {
                 greedyFailed = true;
                 result = refutation.endingWith(calls.returnedAt(result.failing()), 0);
+                if (result == null && Indeterminacy.canReuse(calls)) {
+                    reusing = Search.start(calls, initial, Indeterminacy.REUSED, meter.share(1));
+                }
+            }
+            if (result == null) {
+                result = refuteByReuse(effort);
             }
             if (result == null) {
                 result = refutation.sweep(verified(), effort / 2);
@@ -73,6 +82,15 @@ final class Portfolio {
                 return result;
             }
         }
+    }
+
+    private @Nullable SearchResult refuteByReuse(long effort) {
+        SearchResult result = reusing == null ? null : reusing.advance(Calls.NEVER, effort);
+        if (result != null && !result.isInvalid()) {
+            reusing = null;
+            return null;
+        }
+        return result;
     }
 
     /** Returns the history index before which all completions are known to be linearizable. */

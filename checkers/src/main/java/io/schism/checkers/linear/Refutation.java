@@ -55,15 +55,20 @@ final class Refutation {
      * @param firstAnchor the first call for which no overlapping call is missing from the calls
      */
     @Nullable SearchResult endingWith(int suspect, int firstAnchor) {
+        List<Indeterminacy> modes = Indeterminacy.canReuse(calls)
+                ? List.of(Indeterminacy.REUSED, Indeterminacy.EXACT)
+                : List.of(Indeterminacy.EXACT);
         int candidates = 0;
         for (int anchor = suspect - 1; anchor >= firstAnchor && candidates < MAX_DISTANCE; anchor--) {
             if (isAnchor(anchor)
                     && calls.returned(anchor) < calls.invoked(suspect)
                     && Integer.bitCount(++candidates) == 1) {
-                SearchResult violation =
-                        search(anchor, calls.returned(suspect), new BitSet(), EFFORT_PER_SUSPECT_WINDOW);
-                if (violation != null) {
-                    return violation;
+                for (Indeterminacy mode : modes) {
+                    SearchResult violation =
+                            search(anchor, calls.returned(suspect), new BitSet(), mode, EFFORT_PER_SUSPECT_WINDOW);
+                    if (violation != null) {
+                        return violation;
+                    }
                 }
             }
         }
@@ -89,7 +94,7 @@ final class Refutation {
                 nextAnchor += length / 4;
                 int end = lastCompletion(anchor, length);
                 SearchResult violation =
-                        end < verified ? null : search(anchor, end, past, SEARCH_EFFORT_PER_CALL * length);
+                        end < verified ? null : search(anchor, end, past, Indeterminacy.EXACT, SEARCH_EFFORT_PER_CALL * length);
                 if (violation != null) {
                     return violation;
                 }
@@ -112,11 +117,11 @@ final class Refutation {
                 .orElse(-1);
     }
 
-    private @Nullable SearchResult search(int anchor, int end, BitSet omitted, long maxEffort) {
+    private @Nullable SearchResult search(int anchor, int end, BitSet omitted, Indeterminacy mode, long maxEffort) {
         meter.checkTime();
         Assign assign = new Assign(Objects.requireNonNull(calls.actionOf(anchor).resultingState()));
         Calls window = window(anchor, assign, end, omitted);
-        Search search = Search.start(UnobservedCalls.drop(window), assign.value, false, meter.share(1));
+        Search search = Search.start(UnobservedCalls.drop(window), assign.value, mode, meter.share(1));
         SearchResult result = search.advance(end, maxEffort);
         effort += SETUP_EFFORT_PER_CALL * window.size() + search.effort();
         return result != null && result.isInvalid() ? result : null;

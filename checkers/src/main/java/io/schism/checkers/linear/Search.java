@@ -66,11 +66,11 @@ final class Search {
     private int nextEvent;
 
     /** Creates a search from the given configurations, whose pending calls are the first of the calls. */
-    Search(Calls calls, List<Frontier.Configuration> start, boolean greedy, BudgetMeter meter) {
+    Search(Calls calls, List<Frontier.Configuration> start, Indeterminacy mode, BudgetMeter meter) {
         this.calls = calls;
         this.meter = meter;
         this.events = calls.events();
-        this.layout = new ConfigurationLayout(calls, events, greedy);
+        this.layout = new ConfigurationLayout(calls, events, mode);
         this.transitions = new Transitions(calls.actions(), meter);
         Effect[] effects = calls.actions().stream().map(Action::effect).toArray(Effect[]::new);
         this.pending = new PendingCalls(calls, layout, effects);
@@ -85,9 +85,9 @@ final class Search {
         }
     }
 
-    /** Returns a search from the initial state. For {@code greedy}, see {@link ConfigurationLayout#covers}. */
-    static Search start(Calls calls, Object initial, boolean greedy, BudgetMeter meter) {
-        return new Search(calls, Frontier.initial(initial).configurations(), greedy, meter);
+    /** Returns a search from the initial state. */
+    static Search start(Calls calls, Object initial, Indeterminacy mode, BudgetMeter meter) {
+        return new Search(calls, Frontier.initial(initial).configurations(), mode, meter);
     }
 
     /** Returns the current configurations, given the calls that have not returned. */
@@ -105,7 +105,7 @@ final class Search {
 
     /** Searches for a linearization of the calls. */
     static SearchResult run(Calls calls, Object initial, BudgetMeter meter) {
-        Search search = start(UnobservedCalls.drop(calls), initial, false, meter);
+        Search search = start(UnobservedCalls.drop(calls), initial, Indeterminacy.EXACT, meter);
         return search.locate(search.runUntil(Calls.NEVER, Long.MAX_VALUE), initial);
     }
 
@@ -143,7 +143,7 @@ final class Search {
             // Pending calls can keep their recorded actions here: lookahead is used only with reads, writes and
             // appends, writes and appends do not depend on their responses, and upTo drops pending reads.
             Calls prefix = calls.upTo(returns[middle], invocation -> calls.actionOf(calls.invokedAt(invocation)));
-            if (start(UnobservedCalls.drop(prefix), initial, false, meter)
+            if (start(UnobservedCalls.drop(prefix), initial, Indeterminacy.EXACT, meter)
                     .runUntil(Calls.NEVER, Long.MAX_VALUE)
                     .isInvalid()) {
                 high = middle;

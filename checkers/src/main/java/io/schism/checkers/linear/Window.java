@@ -71,7 +71,8 @@ final class Window {
                 end = Math.max(end, numbered.returned(call));
             }
         }
-        Search search = new Search(numbered, start.configurations(), greedy, meter);
+        Indeterminacy mode = greedy ? Indeterminacy.GREEDY : Indeterminacy.EXACT;
+        Search search = new Search(numbered, start.configurations(), mode, meter);
         SearchResult result = search.runUntil(end, limit.forCalls(calls.size()));
         return result.isInvalid()
                 ? new Failed(calls.get(numbered.returnedAt(result.failing())))

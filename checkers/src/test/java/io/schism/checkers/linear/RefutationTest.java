@@ -49,10 +49,10 @@ class RefutationTest {
                 refuted++;
                 assertThat(exact).as("refutation, seed %d", seed).isEqualTo(Verdict.INVALID);
             }
-            if (inSmallTurns(Search.start(observed, initial, true, meter)) == Verdict.VALID) {
+            if (inSmallTurns(Search.start(observed, initial, Indeterminacy.GREEDY, meter)) == Verdict.VALID) {
                 assertThat(exact).as("greedy search, seed %d", seed).isEqualTo(Verdict.VALID);
             }
-            assertThat(inSmallTurns(Search.start(observed, initial, false, meter)))
+            assertThat(inSmallTurns(Search.start(observed, initial, Indeterminacy.EXACT, meter)))
                     .as("paused search, seed %d", seed)
                     .isEqualTo(exact);
         }
