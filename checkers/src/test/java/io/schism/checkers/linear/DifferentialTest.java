@@ -8,9 +8,11 @@ import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.History;
-import io.schism.checkers.history.Operation;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NullRead;
+import io.schism.checkers.oracle.BruteForce;
+import io.schism.checkers.oracle.RandomHistories;
+import io.schism.checkers.oracle.ReferenceModel;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
@@ -25,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares every algorithm with brute force on small random histories of every model, and with {@link ReferenceSearch}
- * on larger ones. A failure prints its seed; use {@code -Dschism.seed=N} to start from it.
+ * on larger ones. {@link OracleTest} does the same for whole checks. A failure prints its seed; use {@code -Dschism.seed=N} to start from it.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag(Trials.TAG)
@@ -94,14 +96,6 @@ class DifferentialTest {
                     expected,
                     HistoryCheck.checkKey(calls, initial, meter).verdict(),
                     "fastest algorithm");
-            if (seed % 8 == 0 && history.size() > 0) {
-                Verdict verdict = Linearizable.of(model(kind))
-                        .check(history, Budget.ofDefaults().withThreads(1))
-                        .verdict();
-                boolean succeeded =
-                        history.operations().stream().anyMatch(operation -> operation.type() == Operation.Type.OK);
-                assertVerdict(kind, seed, history, succeeded ? expected : Verdict.UNKNOWN, verdict, "checker");
-            }
         }
         // The share of each verdict varies more in a sample.
         int least = histories < ALL_HISTORIES ? histories / 30 : histories / 20;

@@ -15,6 +15,16 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.oracle.BruteForce;
+import io.schism.checkers.oracle.RandomHistories;
+import io.schism.checkers.oracle.ReferenceCounter;
+import io.schism.checkers.oracle.ReferenceLock;
+import io.schism.checkers.oracle.ReferenceModel;
+import io.schism.checkers.oracle.ReferenceMultiRegister;
+import io.schism.checkers.oracle.ReferenceQueue;
+import io.schism.checkers.oracle.ReferenceRegister;
+import io.schism.checkers.oracle.ReferenceSet;
+import io.schism.checkers.oracle.ReferenceVersionedRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -673,29 +683,29 @@ class EvidenceTest {
 
     /** Formats a state as the checker's violation messages do. */
     private static String shown(ReferenceModel state) {
-        if (state instanceof ReferenceModel.Cell cell) {
+        if (state instanceof ReferenceRegister cell) {
             return cell.value() instanceof String text ? '"' + text + '"' : String.valueOf(cell.value());
         }
-        if (state instanceof ReferenceModel.Versioned versioned) {
+        if (state instanceof ReferenceVersionedRegister versioned) {
             return versioned.value() + " (version " + versioned.version() + ")";
         }
-        if (state instanceof ReferenceModel.RegisterPair pair) {
+        if (state instanceof ReferenceMultiRegister pair) {
             return String.valueOf(pair.values());
         }
-        if (state instanceof ReferenceModel.Lock lock) {
+        if (state instanceof ReferenceLock lock) {
             String owner = lock.owner() < 0 ? "free" : "held by process " + lock.owner();
             return '"' + owner + (lock.fenced() ? "" : '"');
         }
-        if (state instanceof ReferenceModel.Elements set) {
+        if (state instanceof ReferenceSet set) {
             return String.valueOf(new TreeSet<>(set.held()));
         }
-        if (state instanceof ReferenceModel.Queue line) {
+        if (state instanceof ReferenceQueue line) {
             List<Object> waiting = new ArrayList<>(line.waiting());
             if (!line.ordered()) {
                 waiting.sort(java.util.Comparator.comparing(String::valueOf));
             }
             return String.valueOf(waiting);
         }
-        return String.valueOf(((ReferenceModel.Counter) state).total());
+        return String.valueOf(((ReferenceCounter) state).total());
     }
 }

@@ -12,13 +12,13 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.oracle.BruteForce;
+import io.schism.checkers.oracle.ReferenceModel;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,8 @@ class FailedCompareAndSetTest {
         for (int seed = 0; seed < Integer.getInteger("schism.histories", 400); seed++) {
             List<Step> steps = randomSteps(new Random(seed), values);
             History history = history(steps, ErrorKind.PRECONDITION_FAILED, model.equals("versioned-register"));
-            Verdict expected = linearizable(steps, new BitSet(), null) ? Verdict.VALID : Verdict.INVALID;
+            Verdict expected =
+                    BruteForce.linearizable(history, ReferenceModel.named(model)) ? Verdict.VALID : Verdict.INVALID;
             IncrementalCheck windowed = checker.start(BUDGET, HistoryArchive.of(history), Thresholds.ofSizes(3, 2));
             for (Operation operation : history.operations()) {
                 windowed.accept(operation);
@@ -133,24 +134,6 @@ class FailedCompareAndSetTest {
             }
         }
         return steps;
-    }
-
-    private static boolean linearizable(List<Step> steps, BitSet done, @Nullable Long value) {
-        int deadline = Integer.MAX_VALUE;
-        for (int i = done.nextClearBit(0); i < steps.size(); i = done.nextClearBit(i + 1)) {
-            deadline = steps.get(i).type == Type.INFO ? deadline : Math.min(deadline, steps.get(i).end);
-        }
-        boolean found = deadline == Integer.MAX_VALUE;
-        for (int i = done.nextClearBit(0); i < steps.size() && !found; i = done.nextClearBit(i + 1)) {
-            Step step = steps.get(i);
-            boolean legal = step.f.equals("write") || Objects.equals(step.from, value) == (step.type != Type.FAIL);
-            if (legal && step.start < deadline) {
-                done.set(i);
-                found = linearizable(steps, done, step.to == null || step.type == Type.FAIL ? value : step.to);
-                done.clear(i);
-            }
-        }
-        return found;
     }
 
     private static History history(List<Step> steps) {

@@ -17,6 +17,8 @@ import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
+import io.schism.checkers.oracle.RandomHistories;
+import io.schism.checkers.oracle.ReferenceModel;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;

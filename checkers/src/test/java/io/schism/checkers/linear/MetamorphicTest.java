@@ -7,6 +7,8 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.oracle.RandomHistories;
+import io.schism.checkers.oracle.ReferenceModel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.schism.checkers.linear;
 
-import static io.schism.checkers.linear.ReferenceModel.request;
+import static io.schism.checkers.oracle.ReferenceModel.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
@@ -8,11 +8,13 @@ import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.linear.RandomHistories.Faults;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NullRead;
+import io.schism.checkers.oracle.RandomHistories;
+import io.schism.checkers.oracle.RandomHistories.Faults;
+import io.schism.checkers.oracle.ReferenceModel;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;

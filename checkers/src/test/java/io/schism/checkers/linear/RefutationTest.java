@@ -14,6 +14,8 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.model.Model;
+import io.schism.checkers.oracle.RandomHistories;
+import io.schism.checkers.oracle.ReferenceModel;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,8 @@ import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.History;
+import io.schism.checkers.oracle.RandomHistories;
+import io.schism.checkers.oracle.ReferenceModel;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;

@@ -14,12 +14,13 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.oracle.BruteForce;
+import io.schism.checkers.oracle.ReferenceModel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -187,34 +188,6 @@ class SequentialConsistencyTest {
     }
 
     private static boolean bruteForce(History history) {
-        return hasOrder(
-                history.operations().stream()
-                        .filter(op -> op.type() == Type.OK || op.type() == Type.INFO)
-                        .toList(),
-                Map.of());
-    }
-
-    private static boolean hasOrder(List<Operation> remaining, Map<Object, Object> state) {
-        for (Operation next : remaining) {
-            if (remaining.stream()
-                    .anyMatch(op ->
-                            op.type() == Type.OK && op.process() == next.process() && op.index() < next.index())) {
-                continue;
-            }
-            Object current = state.get(next.key());
-            List<?> change = switch (next.f()) {
-                case "read" -> Arrays.asList(next.value(), current);
-                case "write" -> Arrays.asList(current, next.value());
-                default -> (List<?>) Objects.requireNonNull(next.value());
-            };
-            Map<Object, Object> after = new HashMap<>(state);
-            after.put(next.key(), change.get(1));
-            List<Operation> rest = new ArrayList<>(remaining);
-            rest.remove(next);
-            if (Objects.equals(change.get(0), current) && hasOrder(rest, after)) {
-                return true;
-            }
-        }
-        return remaining.stream().noneMatch(op -> op.type() == Type.OK);
+        return BruteForce.sequentiallyConsistent(history, ReferenceModel.named("cas-register"));
     }
 }
