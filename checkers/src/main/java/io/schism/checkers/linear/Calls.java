@@ -295,6 +295,11 @@ final class Calls {
         return new Calls(distinct, numbers, invoked, returned);
     }
 
+    /** Returns the same calls with other actions, as in the constructor. The table may have duplicates. */
+    Calls withTable(List<Action> table, int[] numbers) {
+        return new Calls(table, numbers, invoked, returned);
+    }
+
     /** Returns the call invoked at the given history index, or a negative number if there is none. */
     int invokedAt(int index) {
         return Arrays.binarySearch(invoked, index);

@@ -172,8 +172,10 @@ final class HistoryCheck {
 
     private static @Nullable SearchResult trySpecializedChecks(Calls calls, Object initial, BudgetMeter meter) {
         SearchResult result = UniqueRegister.check(calls, initial);
-        if (result == null) {
+        if (result == null && QueueMonitor.supports(calls, initial)) {
             result = QueueMonitor.check(calls, initial);
+            // A search is rarely the faster way for a queue, whose states are large.
+            return result != null ? result : CopyBounds.check(calls, initial, meter);
         }
         if (result == null) {
             result = VersionMonitor.check(calls, initial, meter);

@@ -1,9 +1,8 @@
 package io.schism.checkers.linear;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>the exact {@link Search}, which is exponential in the concurrent and the distinct indeterminate calls;
- *   <li>its {@linkplain Indeterminacy#GREEDY greedy variant}, which proves only that calls are valid;
+ *   <li>once, {@link CopyBounds}, which decides most registers in which few values repeat;
+ *   <li>the search's {@linkplain Indeterminacy#GREEDY greedy variant}, which proves only that calls are valid;
  *   <li>once that has failed, the variant that {@linkplain Indeterminacy#REUSED reuses} indeterminate calls, which
  *       proves only that they are invalid;
  *   <li>a {@link Refutation}, which does the same for short windows, and starts where the greedy search failed.
@@ -42,26 +42,35 @@ final class Portfolio {
     /**
      * Returns whether the calls are linearizable.
      *
-     * @throws BudgetExceededException if no algorithm decides; the message says how far the calls were verified
+     * @throws BudgetExceededException if no algorithm decides; the message has the {@link Difficulty}
      */
     static SearchResult decide(Calls calls, Object initial, Thresholds thresholds, BudgetMeter meter) {
         Portfolio portfolio = new Portfolio(UnobservedCalls.drop(calls), initial, meter);
         try {
             return portfolio.takeTurns(thresholds.firstTurn());
         } catch (BudgetExceededException e) {
-            throw new BudgetExceededException(e.getMessage() + " (" + portfolio.describeProgress() + ")");
+            Difficulty difficulty = new Difficulty(portfolio.calls, initial, portfolio.verified());
+            throw new BudgetExceededException(e.getMessage() + " " + difficulty.describe());
         }
     }
 
     private SearchResult takeTurns(Thresholds.Effort firstTurn) {
         Refutation refutation = new Refutation(calls, meter);
         boolean greedyFailed = false;
-        for (long effort = firstTurn.forCalls(calls.size()); ; effort *= 2) {
+        long first = firstTurn.forCalls(calls.size());
+        for (long effort = first; ; effort *= 2) {
             SearchResult result = exact.advance(Calls.NEVER, effort);
             if (result != null) {
                 return exact.locate(result, initial);
             }
-            if (greedy == null && distinctIndeterminate(Calls.NEVER) > 1) {
+            // HistoryCheck has tried the bounds on a queue.
+            if (effort == first && initial instanceof Optional<?>) {
+                result = CopyBounds.check(calls, initial, meter);
+                if (result != null) {
+                    return result;
+                }
+            }
+            if (greedy == null && distinctIndeterminate() > 1) {
                 greedy = Search.start(calls, initial, Indeterminacy.GREEDY, meter.share(1));
             }
             result = greedy == null || greedyFailed ? null : greedy.advance(Calls.NEVER, GREEDY_FACTOR * effort);
@@ -98,30 +107,11 @@ final class Portfolio {
         return Math.max(exact.reached(), greedy == null ? 0 : greedy.reached());
     }
 
-    private IntStream indeterminate(int before) {
-        return IntStream.range(0, calls.invokedBefore(before)).filter(call -> !calls.ok(call));
-    }
-
-    private long distinctIndeterminate(int before) {
-        return indeterminate(before).map(calls::action).distinct().count();
-    }
-
-    private String describeProgress() {
-        int index = verified();
-        int invoked = calls.invokedBefore(index);
-        long returned = IntStream.range(0, invoked)
-                .filter(call -> calls.returned(call) < index)
+    private long distinctIndeterminate() {
+        return IntStream.range(0, calls.size())
+                .filter(call -> !calls.ok(call))
+                .map(calls::action)
+                .distinct()
                 .count();
-        long indeterminate = indeterminate(index).count();
-        long ok = calls.size() - indeterminate(Calls.NEVER).count();
-        return String.format(
-                Locale.ROOT,
-                "verified the first %,d of %s; at that point, %,d were concurrent, and %,d indeterminate ones"
-                        + " with %s could still take effect",
-                returned,
-                Formats.count(ok, "ok operation"),
-                invoked - returned - indeterminate,
-                indeterminate,
-                Formats.count(distinctIndeterminate(index), "distinct argument"));
     }
 }

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * that every element whose enqueue completed before some instant is gone by a deadline. The k-th indeterminate dequeue
  * is therefore given the missing element whose enqueue completed k-th: if any assignment meets the deadlines, this one
  * does.
- *
- * <p>Elements that are enqueued more than once are left out. A violation among the others stands, and otherwise the
- * general {@link Search} decides.
  */
 final class QueueMonitor {
     private static final int NONE = -1;
@@ -59,6 +56,7 @@ final class QueueMonitor {
 
     private final Calls calls;
     private final boolean ordered;
+    private final List<Element> start;
     private final Map<Object, Element> elements = new HashMap<>();
     private final @Nullable Element[] elementOf;
     private final Deque<Integer> indeterminateDequeues = new ArrayDeque<>();
@@ -69,39 +67,53 @@ final class QueueMonitor {
     /** The history index at which the latest period began in which some element was present at every instant. */
     private int occupiedSince = NONE;
 
-    private QueueMonitor(Calls calls, boolean ordered) {
+    private QueueMonitor(Calls calls, List<Object> initial, boolean ordered) {
         this.calls = calls;
         this.ordered = ordered;
         this.elementOf = new Element[calls.size()];
-    }
-
-    /** Returns the result, or null if this algorithm does not apply and the general search must decide. */
-    static @Nullable SearchResult check(Calls calls, Object initial) {
-        if (calls.actions().isEmpty()) {
-            return null; // Only the actions tell a queue from another model with such a state.
-        }
-        if (initial instanceof List<?> start && calls.actions().stream().allMatch(QueueAction.class::isInstance)) {
-            return new QueueMonitor(calls, true).check(start);
-        }
-        if (initial instanceof Map<?, ?> counts && calls.actions().stream().allMatch(BagAction.class::isInstance)) {
-            List<Object> start = new ArrayList<>();
-            counts.forEach((element, count) -> start.addAll(Collections.nCopies((Integer) count, element)));
-            return new QueueMonitor(calls, false).check(start);
-        }
-        return null;
-    }
-
-    private @Nullable SearchResult check(List<?> initial) {
         indexCalls();
-        List<Element> start = initial.stream().map(this::element).toList();
+        this.start = initial.stream().map(this::element).toList();
         start.forEach(element -> element.copies++);
-        boolean unique = elements.values().stream().allMatch(element -> element.copies <= 1);
-        for (Element element : start) {
-            if (element.copies == 1) {
-                element.ahead = last();
-                arrive(element);
-            }
+    }
+
+    /** Returns whether calls are those of a queue, which only their actions tell from another model with such a state. */
+    static boolean supports(Calls calls, Object initial) {
+        return !calls.actions().isEmpty()
+                && ((initial instanceof List<?> && calls.actions().stream().allMatch(QueueAction.class::isInstance))
+                        || (initial instanceof Map<?, ?>
+                                && calls.actions().stream().allMatch(BagAction.class::isInstance)));
+    }
+
+    /** Returns the elements in a state of either kind of queue. */
+    static List<Object> elementsOf(Object state) {
+        if (state instanceof Map<?, ?> counts) {
+            List<Object> all = new ArrayList<>();
+            counts.forEach((element, count) -> all.addAll(Collections.nCopies((Integer) count, element)));
+            return all;
         }
+        return List.copyOf((List<?>) state);
+    }
+
+    /** Returns the result for {@linkplain #supports supported} calls, or null if an element repeats. */
+    static @Nullable SearchResult check(Calls calls, Object initial) {
+        QueueMonitor monitor = new QueueMonitor(calls, elementsOf(initial), initial instanceof List<?>);
+        if (monitor.elements.values().stream().anyMatch(element -> element.copies > 1)) {
+            return null;
+        }
+        return monitor.violations(1).stream().findFirst().orElse(SearchResult.valid(monitor.elements.size()));
+    }
+
+    /** Returns the first violations of calls whose elements are unique. Those after the first may follow from it. */
+    static List<SearchResult> violations(Calls calls, List<Object> initial, boolean ordered, int limit) {
+        return new QueueMonitor(calls, initial, ordered).violations(limit);
+    }
+
+    private List<SearchResult> violations(int limit) {
+        for (Element element : start) {
+            element.ahead = last();
+            arrive(element);
+        }
+        List<SearchResult> violations = new ArrayList<>();
         for (int event : calls.events()) {
             int call = event >> 1;
             if ((event & 1) == 0) {
@@ -110,11 +122,13 @@ final class QueueMonitor {
             }
             int[] core = complete(call);
             if (core != null) {
-                SearchResult violation = SearchResult.invalidBecauseOf(calls, core);
-                return unique ? violation.failingAt(calls.returned(call)) : violation;
+                violations.add(SearchResult.invalidBecauseOf(calls, core).failingAt(calls.returned(call)));
+                if (violations.size() == limit) {
+                    break;
+                }
             }
         }
-        return unique ? SearchResult.valid(elements.size()) : null;
+        return violations;
     }
 
     private Element element(Object value) {
@@ -164,9 +178,6 @@ final class QueueMonitor {
         Element element = elementOf[call];
         if (element == null) {
             return findPresentElements(call);
-        }
-        if (element.copies > 1) {
-            return null;
         }
         if (element.enqueue == call) {
             arrive(element);

@@ -2,10 +2,12 @@ package io.schism.checkers.linear;
 
 import io.schism.checkers.internal.model.RegisterAction;
 import io.schism.checkers.model.Action;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,9 @@ final class UniqueRegister {
     private final int[] read;
     private final int[] written;
     private final int initial;
+
+    /** The calls of each violation that has been found. */
+    private final List<int[]> cores = new ArrayList<>();
 
     // Per value: the call that wrote it, the compare-and-set that replaced it, and a linked list of its reads.
     private final int[] writer;
@@ -83,9 +88,25 @@ final class UniqueRegister {
      * successful cas.
      */
     static @Nullable SearchResult check(Calls all, Object initial) {
-        if (!(initial instanceof Optional<?> start)) {
-            return null;
-        }
+        UniqueRegister register = initial instanceof Optional<?> start ? of(all, start) : null;
+        return register == null
+                ? null
+                : register.violations(1).stream().findFirst().orElse(SearchResult.valid(register.blocks));
+    }
+
+    /** Returns whether it can check an action. */
+    static boolean supports(Action action) {
+        return action instanceof RegisterAction.Read
+                || action instanceof RegisterAction.Write
+                || action instanceof RegisterAction.CompareAndSet;
+    }
+
+    /** Returns some violations of supported calls whose values are unique; empty only if there is none. */
+    static List<SearchResult> violations(Calls calls, Optional<?> initial, int limit) {
+        return Objects.requireNonNull(of(calls, initial)).violations(limit);
+    }
+
+    private static @Nullable UniqueRegister of(Calls all, Optional<?> start) {
         List<Action> actions = all.actions();
         Map<@Nullable Object, Integer> numbers = new HashMap<>(actions.size() * 2);
         int first = number(numbers, start.orElse(null));
@@ -112,7 +133,7 @@ final class UniqueRegister {
         if (!unique(calls, written, numbers.size(), first, false)) {
             return null;
         }
-        return new UniqueRegister(calls, read, written, numbers.size(), first).check();
+        return new UniqueRegister(calls, read, written, numbers.size(), first);
     }
 
     private static int number(Map<@Nullable Object, Integer> numbers, @Nullable Object value) {
@@ -136,18 +157,22 @@ final class UniqueRegister {
         return true;
     }
 
-    private SearchResult check() {
-        int[] violation = link();
-        if (violation == null) {
-            violation = buildBlocks();
+    /** Each stage relies on the earlier ones, and so runs only if they have found nothing. */
+    private List<SearchResult> violations(int limit) {
+        link();
+        if (cores.isEmpty()) {
+            buildBlocks();
         }
-        if (violation == null) {
-            violation = findBlockConflict();
+        if (cores.isEmpty()) {
+            findBlockConflicts();
         }
-        return violation == null ? SearchResult.valid(blocks) : SearchResult.invalidBecauseOf(calls, violation);
+        return cores.stream()
+                .limit(limit)
+                .map(core -> SearchResult.invalidBecauseOf(calls, core))
+                .toList();
     }
 
-    private int @Nullable [] link() {
+    private void link() {
         for (int call = 0; call < calls.size(); call++) {
             int action = calls.action(call);
             if (written[action] != NONE) {
@@ -160,7 +185,8 @@ final class UniqueRegister {
                 continue;
             }
             if (writer[value] == NONE && value != initial) {
-                return new int[] {call};
+                cores.add(new int[] {call});
+                continue;
             }
             if (written[calls.action(call)] == NONE) {
                 nextRead[call] = firstRead[value];
@@ -168,15 +194,14 @@ final class UniqueRegister {
                 continue;
             }
             if (replacer[value] != NONE) {
-                return new int[] {replacer[value], call};
+                cores.add(new int[] {replacer[value], call});
             }
             replacer[value] = call;
         }
-        return null;
     }
 
-    /** Builds the blocks. Returns the calls involved in a violation within a block, or null if there is none. */
-    private int @Nullable [] buildBlocks() {
+    /** Builds the blocks, and notes the violations within each. */
+    private void buildBlocks() {
         int inBlocks = 0;
         for (int value = 0; value < writer.length; value++) {
             boolean startsBlock =
@@ -195,7 +220,7 @@ final class UniqueRegister {
                     inBlocks++;
                     int before = latestCall[block];
                     if (calls.returned(writer[current]) < latest[block]) {
-                        return new int[] {before, writer[current]};
+                        cores.add(new int[] {before, writer[current]});
                     }
                     extend(block, writer[current]);
                 }
@@ -203,7 +228,7 @@ final class UniqueRegister {
                 int boundCall = latestCall[block];
                 for (int call = firstRead[current]; call != NONE; call = nextRead[call]) {
                     if (calls.returned(call) < bound) {
-                        return new int[] {boundCall, call};
+                        cores.add(new int[] {boundCall, call});
                     }
                     extend(block, call);
                 }
@@ -213,7 +238,9 @@ final class UniqueRegister {
                 current = written[calls.action(replacer[current])];
             }
         }
-        return inBlocks == writers() ? null : cycle();
+        if (inBlocks != writers()) {
+            cores.add(cycle());
+        }
     }
 
     private int writers() {
@@ -271,8 +298,8 @@ final class UniqueRegister {
         return Arrays.copyOf(cycle, length);
     }
 
-    /** Returns the calls of two blocks that must each precede the other, or null if there are none. */
-    private int @Nullable [] findBlockConflict() {
+    /** Notes pairs of blocks that must each precede the other; at least one if there is any. */
+    private void findBlockConflicts() {
         long[] forward = new long[blocks];
         int count = 0;
         for (int block = 0; block < blocks; block++) {
@@ -284,7 +311,7 @@ final class UniqueRegister {
         Arrays.sort(forward);
         for (int i = 1; i < count; i++) {
             if (earliest[(int) forward[i]] < latest[(int) forward[i - 1]]) {
-                return conflict((int) forward[i - 1], (int) forward[i]);
+                cores.add(conflict((int) forward[i - 1], (int) forward[i]));
             }
         }
         for (int block = 0; block < blocks; block++) {
@@ -294,10 +321,9 @@ final class UniqueRegister {
             int slot = Arrays.binarySearch(forward, (long) latest[block] << 32);
             int before = slot >= 0 ? slot - 1 : -slot - 2;
             if (before >= 0 && earliest[block] < latest[(int) forward[before]]) {
-                return conflict((int) forward[before], block);
+                cores.add(conflict((int) forward[before], block));
             }
         }
-        return null;
     }
 
     private int[] conflict(int one, int other) {

@@ -1,0 +1,63 @@
+package io.schism.checkers.linear;
+
+import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
+import io.schism.checkers.spi.history.Literal;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Says what has kept a search from a verdict, and what to record differently.
+ *
+ * @param verified the history index before which all completions are known to be linearizable
+ */
+record Difficulty(Calls calls, Object initial, int verified) {
+    private static final int MAX_VALUE_LENGTH = 40;
+
+    /** Returns how far the calls were verified and what was open there, in parentheses, followed by the remedy. */
+    String describe() {
+        int invoked = calls.invokedBefore(verified);
+        long returned = IntStream.range(0, invoked)
+                .filter(call -> calls.returned(call) < verified)
+                .count();
+        int[] indeterminate =
+                IntStream.range(0, invoked).filter(call -> !calls.ok(call)).toArray();
+        long distinct =
+                IntStream.of(indeterminate).map(calls::action).distinct().count();
+        long concurrent = invoked - returned - indeterminate.length;
+        return String.format(
+                Locale.ROOT,
+                "(verified the first %,d of %s; at that point, %,d were concurrent, and %,d indeterminate ones"
+                        + " with %s could still take effect); %s",
+                returned,
+                Formats.count(IntStream.range(0, calls.size()).filter(calls::ok).count(), "ok operation"),
+                concurrent,
+                indeterminate.length,
+                Formats.count(distinct, "distinct argument"),
+                repetition().orElseGet(() -> remedy(concurrent, distinct)));
+    }
+
+    /** A register or a queue needs no search at all if its values are unique. */
+    private Optional<String> repetition() {
+        return Copies.of(calls, initial).map(copies -> {
+            Copies.Value worst = copies.values().stream()
+                    .max(Comparator.comparingInt(value -> value.sources().size()))
+                    .orElseThrow();
+            Object value = worst.token() instanceof Optional<?> held ? held.orElse(null) : worst.token();
+            return Texts.truncate(Literal.of(value), MAX_VALUE_LENGTH)
+                    + (copies.overwrite() ? " is written " : " is enqueued ")
+                    + Formats.count(worst.sources().size(), "time")
+                    + ", and only repeated values need a search, so make each value unique, also in a retry";
+        });
+    }
+
+    /** Each concurrent call, and each distinct indeterminate one, can double the search. */
+    private static String remedy(long concurrent, long distinctIndeterminate) {
+        return concurrent >= distinctIndeterminate
+                ? "the concurrency makes it hard, so use fewer clients on each key"
+                : "the indeterminate operations make it hard, so record definite failures as fail, and move to a new"
+                        + " key every few hundred operations";
+    }
+}
