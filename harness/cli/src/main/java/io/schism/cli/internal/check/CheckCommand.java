@@ -1,31 +1,18 @@
 package io.schism.cli.internal.check;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.HistoryOptions;
-import io.schism.checkers.history.HistoryStream;
-import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.MalformedHistoryException;
-import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
-import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.model.NullRead;
-import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.cli.spi.console.BaselineReader;
-import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spi.report.CommandLine;
-import io.schism.results.spi.result.Observed;
-import io.schism.results.spi.result.Problem;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,14 +36,15 @@ import picocli.CommandLine.Parameters;
         description = {
             "Check histories recorded by Schism, Jepsen, Elle, Porcupine, PolySI or a system's own tests.",
             "PATH is a run directory or its report.html, a Jepsen store directory, or a history file "
-                    + "(.jsonl, .edn, .json, history.txt, jepsen.log; optionally .gz)."
+                    + "(.jsonl, .edn, .json, history.txt, jepsen.log; optionally .gz).",
+            "Any other directory is searched for those: for runs, and for .jsonl, .json, .edn, .txt and .log files."
         },
         footer = {
             "",
             "An option that the chosen checker does not use is an error.",
             "Output: one line per history with verdict, checking time and path; assumptions and violations follow.",
             "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error or a malformed file, 70 harness error.",
-            "With several files, the worst result determines the exit code; invalid is the worst."
+            "With several histories, a summary follows and the worst result is the exit code; invalid is the worst."
         })
 @HelpPosition(group = HelpPosition.Group.INVESTIGATE, value = 50)
 public final class CheckCommand extends Subcommand {
@@ -150,11 +137,11 @@ public final class CheckCommand extends Subcommand {
     @Option(
             names = "--budget",
             paramLabel = "TIME",
-            description = "Time limit to read, check and explain each PATH, such as 500ms or 5m"
+            description = "Time limit to read, check and explain each history, such as 500ms or 5m"
                     + " (default: 60s to check, plus a run's --time-limit).")
     private Duration budget = Duration.ofSeconds(60);
 
-    @Option(names = "--threads", paramLabel = "N", description = "Threads per check (default: one per processor).")
+    @Option(names = "--threads", paramLabel = "N", description = "Threads for all checks (default: one per processor).")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(names = "--repeat", paramLabel = "N", description = "Check each file N times and report the median time.")
@@ -167,7 +154,7 @@ public final class CheckCommand extends Subcommand {
                     + " has the known bugs of released systems.")
     private List<String> baselines = List.of();
 
-    @Option(names = "--json", description = "Print one JSON object per file.")
+    @Option(names = "--json", description = "Print one JSON object per history.")
     private boolean json;
 
     @Option(
@@ -179,84 +166,74 @@ public final class CheckCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         validateOptions();
-        Budget checkBudget = Budget.ofDefaults().withTime(budget).withThreads(threads);
-        PrintWriter out = out();
         Optional<Baseline> baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println);
         CheckOutput output = json
-                ? new CheckOutput.JsonObjects(out, baseline.isPresent())
-                : new CheckOutput.Text(out, err(), baseline.isPresent());
+                ? new CheckOutput.JsonObjects(out(), err(), baseline.isPresent())
+                : new CheckOutput.Text(out(), err(), baseline.isPresent());
         HistoryOptions historyOptions = HistoryOptions.ofDefaults()
                 .withIndependentTuples(independent)
                 .withOrder(order)
                 .withRenames(renames);
-        List<Task> tasks = new ArrayList<>();
-        for (Path path : paths) {
-            CheckSource source = CheckSource.of(plugins(), path, historyOptions);
-            if (baseline.isPresent() && !source.isOwnRun()) {
-                throw new UsageException("--baseline applies to a run directory with a run.json, but " + path
-                        + " is not one; remove --baseline");
-            }
-            if (!ignored.isEmpty() && source.isOwnRun()) {
-                throw new UsageException("--ignore applies to histories of other tools, but " + path
-                        + " is a run directory; remove --ignore");
-            }
-            tasks.add(new Task(source, checker(source)));
+        FoundHistories found = HistoryFinder.find(plugins(), paths, historyOptions);
+        CheckSettings settings = settings(baseline.orElse(Baseline.EMPTY));
+        validateSources(found, settings, baseline.isPresent());
+
+        List<CheckJob> jobs = found.entries().stream()
+                .map(entry -> new CheckJob(entry, settings, !found.single()))
+                .toList();
+        CheckSummary summary = new CheckSummary(found.passedOver());
+        // --repeat measures a time, which neighbors would change.
+        CheckScheduler.run(jobs, repeat > 1 ? 1 : threads, outcome -> print(outcome, output, summary));
+        if (!found.single()) {
+            output.summary(summary.line());
         }
-        Verdict worst = Verdict.VALID;
-        boolean unread = false;
-        for (Task task : tasks) {
-            try {
-                WallBudget wall = hasBudget() ? new WallBudget(budget.multipliedBy(repeat)) : WallBudget.UNLIMITED;
-                HistoryChecking.Request request = new HistoryChecking.Request(
-                        plugins(),
-                        model,
-                        workload,
-                        options(),
-                        budgetFor(task.source(), checkBudget),
-                        wall,
-                        repeat,
-                        Set.copyOf(ignored));
-                List<CheckOutput.Checked> runs = concluded(task, request, baseline.orElse(Baseline.EMPTY));
-                for (CheckOutput.Checked run : runs) {
+        return summary.exitCode().number();
+    }
+
+    private CheckSettings settings(Baseline baseline) {
+        return new CheckSettings(
+                plugins(),
+                model,
+                workload,
+                options(),
+                Budget.ofDefaults().withTime(budget).withThreads(threads),
+                spec.commandLine().getParseResult().hasMatchedOption("--budget"),
+                repeat,
+                ignored,
+                independent,
+                report != null,
+                baseline);
+    }
+
+    private void print(CheckJob.Outcome outcome, CheckOutput output, CheckSummary summary) throws IOException {
+        switch (outcome) {
+            case CheckJob.Refused(Path path, String message) -> {
+                output.unreadable(path, message);
+                summary.addUnreadable();
+            }
+            case CheckJob.Concluded concluded -> {
+                for (CheckOutput.Checked run : concluded.runs()) {
                     output.write(run);
+                    summary.add(run.result().verdict());
                 }
-                CheckOutput.Checked checked = Collections.max(
-                        runs, Comparator.comparing(run -> run.result().verdict()));
-                worst = worst.and(checked.result().verdict());
                 if (report != null) {
-                    Optional<String> page = wall.run(() -> task.source().page(checked, commandLine()));
-                    if (page.isPresent()) {
-                        Files.writeString(report, page.get());
-                    } else {
-                        err().println("schism: " + wall.ranOutBefore(report + " was written"));
-                        err().flush();
-                    }
+                    writeReport(report, concluded);
                 }
-            } catch (MalformedHistoryException e) {
-                // An unreadable file must not prevent the others from being checked.
-                output.unreadable(task.source().path(), String.valueOf(e.getMessage()));
-                unread = true;
             }
         }
-        return exit(worst, unread).number();
     }
 
-    /** Extends the default budget as a run does, because the time to check a history grows with its length. */
-    private Budget budgetFor(CheckSource source, Budget given) {
-        return hasBudget() ? given : given.withTime(given.time().plus(source.timeLimit()));
+    private void writeReport(Path file, CheckJob.Concluded concluded) throws IOException {
+        CheckOutput.Checked worst = Collections.max(
+                concluded.runs(), Comparator.comparing(run -> run.result().verdict()));
+        Optional<String> page = concluded.wall().run(() -> concluded.source().page(worst, commandLine()));
+        if (page.isPresent()) {
+            Files.writeString(file, page.get());
+        } else {
+            err().println("schism: " + concluded.wall().ranOutBefore(file + " was written"));
+            err().flush();
+        }
     }
-
-    private boolean hasBudget() {
-        return spec.commandLine().getParseResult().hasMatchedOption("--budget");
-    }
-
-    /** Returns the exit code. An invalid verdict takes precedence over an unreadable file. */
-    private static ExitCode exit(Verdict worst, boolean unread) {
-        return unread && worst != Verdict.INVALID ? ExitCode.USAGE : ExitCode.of(worst);
-    }
-
-    /** A history source and its checker. The checker is empty if it must be inferred from the operations. */
-    private record Task(CheckSource source, Optional<Checker> checker) {}
 
     private List<String> commandLine() {
         List<String> command = new ArrayList<>(List.of(CommandLine.launcher()));
@@ -293,10 +270,6 @@ public final class CheckCommand extends Subcommand {
     }
 
     private void validateReportPath(Path page) {
-        if (paths.size() > 1) {
-            throw new UsageException(
-                    "--report (" + page + ") accepts one PATH, not " + paths.size() + "; check the others without it");
-        }
         Path directory = page.toAbsolutePath().getParent();
         if (directory == null || !Files.isWritable(directory) || Files.isDirectory(page)) {
             throw new UsageException(
@@ -304,13 +277,32 @@ public final class CheckCommand extends Subcommand {
         }
     }
 
-    private Optional<Checker> checker(CheckSource source) {
-        if (model != null) {
-            return Optional.of(source.adapt(model, CheckerChoice.model(plugins(), model, options())));
+    /** Rejects options that do not fit the histories, before the first one is checked. */
+    private void validateSources(FoundHistories found, CheckSettings settings, boolean baseline) {
+        if (report != null && found.entries().size() > 1) {
+            throw new UsageException("--report (" + report + ") accepts one history, not "
+                    + found.entries().size() + "; check the others without it");
         }
-        return workload != null
-                ? Optional.of(source.adapt(workload, CheckerChoice.workload(plugins(), workload, options())))
-                : source.defaultChecker(options());
+        for (FoundHistories.Entry entry : found.entries()) {
+            if (!(entry instanceof FoundHistories.Opened(CheckSource source, boolean named))) {
+                continue;
+            }
+            if (baseline && RecordedRun.lacksInfo(source)) {
+                throw new UsageException("--baseline applies to a run directory with a run.json, but " + source.path()
+                        + " is not one; remove --baseline");
+            }
+            if (!ignored.isEmpty() && !RecordedRun.lacksInfo(source)) {
+                throw new UsageException("--ignore applies to histories of other tools, but " + source.path()
+                        + " is a run directory; remove --ignore");
+            }
+            // A single history fails at once anyway, and one in a directory fails on its own.
+            if (named && !found.single()) {
+                var _ = settings.checkerFor(source);
+            }
+        }
+        if (found.searched()) {
+            var _ = settings.namedChecker();
+        }
     }
 
     private CheckerOptions options() {
@@ -333,106 +325,5 @@ public final class CheckCommand extends Subcommand {
         } catch (MalformedHistoryException e) {
             throw new UsageException("--initial: " + e.getMessage());
         }
-    }
-
-    /** Checks every run in the source and applies the baseline, as far as the time allows. */
-    private List<CheckOutput.Checked> concluded(Task task, HistoryChecking.Request request, Baseline baseline)
-            throws IOException {
-        WallBudget wall = request.wall();
-        List<CheckOutput.Checked> runs = wall.run(() -> checked(task, request))
-                .orElseGet(() -> unread(task, wall.ranOutBefore("the history was read and checked")));
-        if (task.checker().isEmpty()) {
-            return runs;
-        }
-        List<CheckOutput.Checked> concluded = new ArrayList<>();
-        for (CheckOutput.Checked run : runs) {
-            concluded.add(wall.run(
-                            () -> task.source().conclude(run, task.checker().get(), baseline, request.budget()))
-                    .orElseGet(() -> run.with(
-                            run.result(),
-                            List.of("The " + wall.ranOutBefore("the violations were compared with the known bugs")))));
-        }
-        return concluded;
-    }
-
-    /** Checks every run in the source. */
-    private List<CheckOutput.Checked> checked(Task task, HistoryChecking.Request request) throws IOException {
-        Optional<CheckResult> decided = task.source().resultWithoutHistory();
-        if (decided.isPresent()) {
-            return withoutHistory(task, Observed.of(decided.get()));
-        }
-        Optional<String> uncheckable = task.source().uncheckableReason();
-        if (uncheckable.isPresent()) {
-            return unread(task, uncheckable.get());
-        }
-        String whyLoaded = "";
-        try {
-            try {
-                return List.of(HistoryChecking.streamed(task.source(), stream(task.source()), request, task.checker()));
-            } catch (NotStreamableException e) {
-                if (request.wall().passed()) {
-                    throw new BudgetExceededException(request.wall().ranOutBefore("the history was loaded"));
-                }
-                whyLoaded = "the whole history had to be loaded, because " + e.getMessage() + ", but ";
-                return loaded(task, request);
-            }
-        } catch (BudgetExceededException e) {
-            return unread(task, String.valueOf(e.getMessage()));
-        } catch (RuntimeException | Error e) {
-            // The heap can also run out in a parser thread, a class initializer or close(), all of which wrap the
-            // error.
-            Optional<String> exhaustion = Heap.exhaustion(e);
-            if (exhaustion.isEmpty()) {
-                throw e;
-            }
-            return unread(task, whyLoaded + exhaustion.get());
-        }
-    }
-
-    private static List<CheckOutput.Checked> unread(Task task, String reason) {
-        return withoutHistory(task, Observed.of(new Problem(Problem.Kind.HISTORY, reason)));
-    }
-
-    private static List<CheckOutput.Checked> withoutHistory(Task task, Observed observed) {
-        return List.of(CheckOutput.Checked.withoutHistory(task.source().path(), observed));
-    }
-
-    private HistoryStream stream(CheckSource source) {
-        if (repeat > 1) {
-            throw new NotStreamableException("--repeat measures the checker alone");
-        }
-        if (report != null && source.pageNeedsHistory()) {
-            throw new NotStreamableException("--report needs it");
-        }
-        return source.stream().orElseThrow(() -> new NotStreamableException("it is not a regular file of JSON lines"));
-    }
-
-    private List<RecordedHistory> read(CheckSource source) throws IOException {
-        return source.read().stream().map(run -> run.withoutOperations(ignored)).toList();
-    }
-
-    private List<CheckOutput.Checked> loaded(Task task, HistoryChecking.Request request) throws IOException {
-        List<RecordedHistory> runs = read(task.source());
-        Optional<Operation> keyed =
-                independent || (task.checker().isPresent() && !CheckerChoice.isSystemSpecific(plugins(), workload))
-                        ? Optional.empty()
-                        : IndependentKeys.keyed(runs.get(0).history());
-        Optional<CheckSource> splitSource = keyed.filter(first -> runs.stream()
-                        .skip(1)
-                        .allMatch(run -> IndependentKeys.keyed(run.history()).isPresent()))
-                .filter(first -> runs.stream()
-                        .allMatch(
-                                run -> IndependentKeys.missingKey(run.history()).isEmpty()))
-                .flatMap(operation -> task.source().withIndependentKeys());
-        List<String> notes = splitSource.isPresent()
-                ? List.of("Split values into key and value, as with --independent: "
-                        + IndependentKeys.describe(keyed.get()))
-                : List.of();
-        List<CheckOutput.Checked> results = new ArrayList<>();
-        for (RecordedHistory run : splitSource.isPresent() ? read(splitSource.get()) : runs) {
-            results.add(new HistoryChecking(task.source(), Recording.Loaded.of(run), request, notes)
-                    .check(task.checker(), independent || splitSource.isPresent()));
-        }
-        return results;
     }
 }

@@ -42,6 +42,9 @@ interface CheckOutput {
     /** Reports an unreadable file. The message includes the file name, line and column. */
     void unreadable(Path path, String message);
 
+    /** Reports the last line of a command with several histories. */
+    void summary(String line);
+
     /**
      * The result of checking one file.
      *
@@ -74,6 +77,11 @@ interface CheckOutput {
         static Checked withoutHistory(Path path, Observed observed) {
             return new Checked(
                     path, resultOf(path, observed), 0, 0, History.of(List.of()), Optional.empty(), List.of());
+        }
+
+        /** Returns a copy that does not keep the history in memory. */
+        Checked withoutOperations() {
+            return new Checked(path, result, millis, operations, History.of(List.of()), dropped, notes);
         }
 
         Checked with(Result reached, List<String> moreNotes) {
@@ -126,6 +134,12 @@ interface CheckOutput {
             err.flush();
         }
 
+        @Override
+        public void summary(String line) {
+            out.println(line);
+            out.flush();
+        }
+
         private static String duration(double millis) {
             return millis < 1000
                     ? Formats.decimal(millis, millis < 10 ? 2 : 0) + " ms"
@@ -160,7 +174,7 @@ interface CheckOutput {
     }
 
     /** Machine-readable output: one single-line JSON object per file. With a baseline, it lists the decisions. */
-    record JsonObjects(PrintWriter out, boolean baseline) implements CheckOutput {
+    record JsonObjects(PrintWriter out, PrintWriter err, boolean baseline) implements CheckOutput {
 
         @Override
         public void write(Checked checked) {
@@ -175,6 +189,13 @@ interface CheckOutput {
         @Override
         public void unreadable(Path path, String message) {
             write(Checked.withoutHistory(path, Observed.of(new Problem(Problem.Kind.READER, message))));
+        }
+
+        /** Prints to standard error, so that every line of the output stays the result of one history. */
+        @Override
+        public void summary(String line) {
+            err.println(line);
+            err.flush();
         }
 
         private void write(JsonGenerator generator, Checked checked) {

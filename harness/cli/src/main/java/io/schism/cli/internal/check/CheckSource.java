@@ -1,6 +1,5 @@
 package io.schism.cli.internal.check;
 
-import io.schism.base.InputException;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -10,81 +9,20 @@ import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spi.report.Report;
 import io.schism.results.spi.result.Observed;
-import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** A source of histories and their metadata: a {@link RecordedRun}, a {@link SystemReport}, or a plain file. */
 interface CheckSource {
     /** The path that denotes standard input. */
     Path INPUT = Path.of("-");
-
-    /** History file names in a Jepsen store directory, in order of preference. */
-    List<String> JEPSEN_HISTORY_FILES =
-            List.of("history.edn", "history.edn.gz", "history.json", "history.txt", "history.txt.gz");
-
-    /** The names of files that are always histories. */
-    Pattern HISTORY_FILE = Pattern.compile("\\.(jsonl|edn)(\\.gz)?$");
-
-    /**
-     * Returns the source at this path.
-     *
-     * @throws UsageException if the path is a directory without a history; the message suggests a subdirectory with one
-     */
-    static CheckSource of(Plugins plugins, Path path, HistoryOptions options) {
-        if (path.equals(INPUT)) {
-            return new PlainFile(path, path, options);
-        }
-        if (RaftTraceFile.at(path)) {
-            return new RaftTraceFile(path);
-        }
-        Path directory = RunStore.directoryOf(path);
-        if (RecordedRun.at(directory)) {
-            return RecordedRun.of(plugins, directory, options);
-        }
-        // Searching the class path for report formats takes longer than checking a short history.
-        boolean history = HISTORY_FILE.matcher(path.toString()).find() && !Files.isDirectory(path);
-        Optional<CheckSource> report = history ? Optional.empty() : SystemReport.at(plugins, path);
-        if (report.isPresent()) {
-            return report.get();
-        }
-        if (!Files.isDirectory(path)) {
-            return new PlainFile(path, path, options);
-        }
-        return JEPSEN_HISTORY_FILES.stream()
-                .map(path::resolve)
-                .filter(Files::isReadable)
-                .findFirst()
-                .map(file -> new PlainFile(path, file, options))
-                .orElseThrow(() -> noHistoryError(path));
-    }
-
-    private static InputException noHistoryError(Path directory) {
-        try (Stream<Path> below = Files.walk(directory, 4)) {
-            return below.filter(file -> JEPSEN_HISTORY_FILES.contains(String.valueOf(file.getFileName()))
-                            || file.endsWith("history.jsonl")
-                            || (file.endsWith("history") && Files.exists(file.resolveSibling("run.json"))))
-                    .map(file -> new UsageException(
-                            directory + " contains several runs; specify one of them, such as " + file.getParent()))
-                    .sorted((one, other) ->
-                            String.valueOf(other.getMessage()).compareTo(String.valueOf(one.getMessage())))
-                    .findFirst()
-                    .orElseGet(() -> new UsageException(directory
-                            + " contains no history.jsonl or history.edn; specify a run directory or a history file"));
-        } catch (IOException | java.io.UncheckedIOException e) {
-            return new UsageException(directory + " cannot be read: " + e.getMessage());
-        }
-    }
 
     /** Returns the path as given by the user. */
     Path path();

@@ -54,6 +54,11 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         return Files.exists(path.resolve("run.json")) || Files.exists(path.resolve("history.jsonl"));
     }
 
+    /** Returns whether the source is anything but a run with a {@code run.json}. Does not read that file. */
+    static boolean lacksInfo(CheckSource source) {
+        return !(source instanceof RecordedRun recorded && Files.exists(recorded.run.infoFile()));
+    }
+
     static RecordedRun of(Plugins plugins, Path path, HistoryOptions options) {
         try {
             RunDirectory run = RunStore.open(path);

@@ -19,12 +19,12 @@ import java.util.Optional;
 record SystemReport(Path path, Plugins plugins, ReportFormat format, ReportFormat.Source source)
         implements CheckSource {
     /**
-     * Returns the report at this path, or empty if no plug-in recognizes one.
+     * Returns the report at this path, or empty if no format recognizes one.
      *
      * @throws UsageException if the report cannot be checked
      */
-    static Optional<CheckSource> at(Plugins plugins, Path path) {
-        for (ReportFormat format : plugins.services(ReportFormat.class)) {
+    static Optional<CheckSource> at(Plugins plugins, List<ReportFormat> formats, Path path) {
+        for (ReportFormat format : formats) {
             Optional<ReportFormat.Source> source = format.open(path);
             if (source.isPresent()) {
                 return Optional.of(new SystemReport(path, plugins, format, source.get()));

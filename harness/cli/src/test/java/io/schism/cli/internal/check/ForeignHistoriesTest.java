@@ -144,8 +144,9 @@ class ForeignHistoriesTest {
         assertThat(run.out()).startsWith("valid ");
         assertThat(parentCheck.exit()).isEqualTo(64);
         assertThat(parentCheck.err())
-                .contains("such as " + store.resolve("etcd/20240101"))
+                .contains("20240102/test.jepsen is a binary Jepsen test file")
                 .hasLineCount(1);
+        assertThat(parentCheck.out()).contains("etcd/20240101", "Overall unknown: 1 valid, 1 unreadable");
         assertThat(binary.exit()).isEqualTo(64);
         assertThat(binary.err())
                 .contains("a binary Jepsen test file", "history.edn")
@@ -205,9 +206,8 @@ class ForeignHistoriesTest {
 
         assertThat(CommandRun.of("check", directory.resolve("a").toString()).out())
                 .startsWith("valid ");
-        assertThat(CommandRun.of("check", directory.toString()).err())
-                .contains("contains 2 etcd robustness reports", "such as " + directory.resolve("a"))
-                .hasLineCount(1);
+        assertThat(CommandRun.of("check", directory.toString()).out())
+                .contains(directory.resolve("a") + "\n", directory.resolve("b") + "\n", "Overall valid: 2 valid");
         assertThat(CommandRun.of("check", part).err())
                 .contains("specify the whole report: " + directory.resolve("a"))
                 .hasLineCount(1);

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.spi.verdict.Judge;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.cli.CommandRun;
-import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.results.spi.result.Observed;
 import io.schism.results.spi.result.TestTarget;
@@ -62,9 +60,8 @@ final class RaftTraceFileTest {
 
     @Test
     void checksATraceOnItsOwn() throws IOException {
-        CheckResult result = CheckSource.of(Plugins.installed(), store(DOUBLE_VOTE), HistoryOptions.ofDefaults())
-                .resultWithoutHistory()
-                .orElseThrow();
+        CheckResult result =
+                new RaftTraceFile(store(DOUBLE_VOTE)).resultWithoutHistory().orElseThrow();
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason()).contains("b voted for both a and c in term 1");

@@ -45,6 +45,6 @@ class RecordedRunTest {
                         configuration,
                         Map.of()));
         Files.writeString(run.historyFile(), "");
-        return CheckSource.of(Plugins.installed(), run.path(), HistoryOptions.ofDefaults());
+        return RecordedRun.of(Plugins.installed(), run.path(), HistoryOptions.ofDefaults());
     }
 }

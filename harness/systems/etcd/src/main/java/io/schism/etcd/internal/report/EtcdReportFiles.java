@@ -2,6 +2,7 @@ package io.schism.etcd.internal.report;
 
 import io.schism.api.spi.system.ReportFormat;
 import io.schism.base.InputException;
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.text.Decompression;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
@@ -14,11 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A report from etcd's robustness tests: a directory with one subdirectory per client, an archive of it, or a single
@@ -31,12 +31,11 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
 
     private static final Set<String> NAMES = Set.of("operations.json", "watch.json");
     private static final int HEADER_BYTES = 512;
-    private static final int MAX_DEPTH = 4;
 
     /**
      * Returns the report at this path, or empty if there is none.
      *
-     * @throws UsageException if the path holds only part of a report, or several reports
+     * @throws UsageException if the path holds only part of a report
      */
     static Optional<ReportFormat.Source> at(Path path) {
         try {
@@ -49,7 +48,6 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
             if (files.isEmpty()) {
                 return Optional.empty();
             }
-            rejectMultipleReports(path, files);
             rejectPartialReport(path, files);
             return Optional.of(new EtcdReportFiles(path, files));
         } catch (IOException | UncheckedIOException e) {
@@ -63,20 +61,17 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
                 && (name.endsWith(".tar.gz") || name.endsWith(".tgz") || name.endsWith(".tar"));
     }
 
+    /** Returns the files in the directory and in those of its clients. Reports further down are found on their own. */
     private static List<Path> findReportFiles(Path directory) throws IOException {
-        try (Stream<Path> all = Files.walk(directory, MAX_DEPTH)) {
-            List<Path> files = all.filter(file -> NAMES.contains(String.valueOf(file.getFileName())))
-                    .sorted()
-                    .toList();
-            // A file with an unexpected header still belongs to its report: skipping it would drop a client.
-            Set<String> reports = files.stream()
-                    .filter(EtcdReportFiles::hasReportHeader)
-                    .map(EtcdReportFiles::directory)
-                    .collect(Collectors.toSet());
-            return files.stream()
-                    .filter(file -> reports.contains(directory(file)))
-                    .toList();
+        List<Path> files = new ArrayList<>();
+        for (Path entry : DirectoryTree.entries(directory)) {
+            boolean client = String.valueOf(entry.getFileName()).startsWith("client-");
+            files.addAll(client ? DirectoryTree.entries(entry) : List.of(entry));
         }
+        files.removeIf(file -> !NAMES.contains(String.valueOf(file.getFileName())));
+        files.sort(Comparator.naturalOrder());
+        // A file with an unexpected header still belongs to its report: skipping it would drop a client.
+        return files.stream().anyMatch(EtcdReportFiles::hasReportHeader) ? files : List.of();
     }
 
     private static boolean hasReportHeader(Path file) {
@@ -88,21 +83,6 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** Rejects a path with several reports, because their revisions are unrelated. */
-    private static void rejectMultipleReports(Path path, List<Path> files) {
-        List<String> reports =
-                files.stream().map(EtcdReportFiles::directory).distinct().toList();
-        if (reports.size() > 1) {
-            throw new UsageException(path + " contains " + reports.size()
-                    + " etcd robustness reports; specify one of them, such as " + reports.get(0));
-        }
-    }
-
-    /** Returns the directory of the report that contains the file. */
-    private static String directory(Path file) {
-        return file.toAbsolutePath().normalize().toString().replaceFirst("(/client-[^/]*)?/[^/]*$", "");
     }
 
     /**
