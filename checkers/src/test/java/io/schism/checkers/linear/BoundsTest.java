@@ -44,7 +44,8 @@ class BoundsTest {
         Map<Verdict, Integer> decided = new EnumMap<>(Verdict.class);
         for (int seed = 0; seed < SMALL_HISTORIES; seed++) {
             History history = small(kind, seed);
-            SearchResult result = CopyBounds.check(DifferentialTest.calls(model, history), model.initial(null), meter());
+            SearchResult result =
+                    CopyBounds.check(DifferentialTest.calls(model, history), model.initial(null), meter());
             if (result != null) {
                 decided.merge(result.verdict(), 1, Integer::sum);
                 assertThat(result.isInvalid())
@@ -52,7 +53,9 @@ class BoundsTest {
                         .isNotEqualTo(BruteForce.linearizable(history, ReferenceModel.named(kind)));
             }
         }
-        assertThat(decided).hasSize(2).allSatisfy((_, count) -> assertThat(count).isGreaterThan(SMALL_HISTORIES / 50));
+        assertThat(decided)
+                .hasSize(2)
+                .allSatisfy((_, count) -> assertThat(count).isGreaterThan(SMALL_HISTORIES / 50));
     }
 
     @ParameterizedTest
@@ -107,10 +110,13 @@ class BoundsTest {
         UnaryOperator<Operation> falsify = each -> each == read ? each.withCall("read", 99L) : each;
 
         CheckResult result = check(
-                "cas-register", History.of(history.operations().stream().map(falsify).toList()));
+                "cas-register",
+                History.of(history.operations().stream().map(falsify).toList()));
 
         assertThat(result.reason()).contains("99 was never written");
-        assertThat(result.evidence()).singleElement().matches(found -> found.operations().size() <= 6);
+        assertThat(result.evidence())
+                .singleElement()
+                .matches(found -> found.operations().size() <= 6);
     }
 
     @Test
@@ -118,8 +124,7 @@ class BoundsTest {
         Model queue = Models.named("fifo-queue");
         Calls calls = DifferentialTest.calls(queue, generate("fifo-queue", 0.1, TIMEOUTS, new Random(1), 10, 400));
 
-        assertThatThrownBy(() -> Portfolio.decide(
-                        calls, queue.initial(null), Thresholds.DEFAULT, meter().withSteps(1)))
+        assertThatThrownBy(() -> Portfolio.decide(calls, queue.initial(null), Thresholds.DEFAULT, meter().withSteps(1)))
                 .hasMessageMatching(".*; \\d+ is enqueued \\d times, .* make each value unique.*");
     }
 
@@ -144,7 +149,8 @@ class BoundsTest {
     }
 
     /** Generates a history in which a share of the values repeats a recent one. */
-    private static History generate(String kind, double repeated, Faults faults, Random random, int clients, int calls) {
+    private static History generate(
+            String kind, double repeated, Faults faults, Random random, int clients, int calls) {
         AtomicLong next = new AtomicLong(1);
         RandomHistories.Requests requests = (_, draws, _) -> {
             long recent = Math.max(0, next.get() - 1 - draws.nextInt(3));
