@@ -88,6 +88,15 @@ enum Format {
         return head;
     }
 
+    private static boolean isBinary(String head) {
+        for (int i = 0; i < head.length(); i++) {
+            if (head.charAt(i) < '\b') {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static void rejectUnsupportedTypes(String name, String head) {
         String fileType = UNSUPPORTED_TYPES.entrySet().stream()
                 .filter(other -> head.startsWith(other.getKey()))
@@ -100,7 +109,7 @@ enum Format {
         if (fileType == null && head.startsWith("ustar", 257)) {
             fileType = "a tar archive";
         }
-        if (fileType == null && head.chars().anyMatch(character -> character < '\b')) {
+        if (fileType == null && isBinary(head)) {
             fileType = "a binary file, or UTF-16 without a byte order mark (save it as UTF-8)";
         }
         if (fileType != null) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TextSource implements OperationSource {
     private static final Pattern OPERATION =
-            Pattern.compile("(?:^|\\s)(\\S+)\\s+:(invoke|ok|fail|info)\\s+:?([^\\s\"(\\[{]+)(?:\\s+(.*))?$");
+            Pattern.compile("(?:^|\\s)(\\S++)\\s++:(invoke|ok|fail|info)\\s++:?([^\\s\"(\\[{]+)(?:\\s+(.*))?$");
 
     /** Matches the start of an operation line. */
     private static final Pattern OPERATION_PREFIX = Pattern.compile("^(\\d+|:\\S+)\\s+:?(\\S+)\\s+:.*");
@@ -65,7 +65,7 @@ final class TextSource implements OperationSource {
         for (String text = in.next(); text != null; text = in.next()) {
             line = in.number();
             Matcher operation = OPERATION.matcher(text);
-            if (!operation.find()) {
+            if (!operation.find(earliestOperation(text))) {
                 otherLine(text);
             } else if (inAnalysis
                     && !LIVE_LOGGER.matcher(text).region(0, operation.start()).find()) {
@@ -87,6 +87,29 @@ final class TextSource implements OperationSource {
                     + Format.READABLE);
         }
         return null;
+    }
+
+    /** Returns an offset before which {@link #OPERATION} cannot match: that of the space before the first process. */
+    private static int earliestOperation(String text) {
+        int at = text.indexOf(':');
+        while (at >= 0 && (at == 0 || text.charAt(at - 1) > ' ')) {
+            at = text.indexOf(':', at + 1);
+        }
+        if (at < 0) {
+            return text.length();
+        }
+        do {
+            at--;
+        } while (at > 0 && isSpace(text.charAt(at)));
+        while (at > 0 && !isSpace(text.charAt(at))) {
+            at--;
+        }
+        return at;
+    }
+
+    /** Returns whether {@code \s} matches the character. */
+    private static boolean isSpace(char character) {
+        return character == ' ' || (character >= '\t' && character <= '\r');
     }
 
     private void otherLine(String text) {

@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A direct implementation of just-in-time linearization (Lowe, <i>Testing for linearizability</i>, CCPE 29(4), 2017,
@@ -19,7 +20,18 @@ import java.util.Set;
  */
 final class ReferenceSearch {
     /** A model state and the pending calls that have taken effect. */
-    record Configuration(Object state, BitSet done) {}
+    record Configuration(Object state, BitSet done) {
+        // The generated methods are slow until they are compiled, and most explanations end before that.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Configuration that && done.equals(that.done) && state.equals(that.state);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * state.hashCode() + done.hashCode();
+        }
+    }
 
     private ReferenceSearch() {}
 

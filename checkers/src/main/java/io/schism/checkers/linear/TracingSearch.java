@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -55,16 +56,32 @@ final class TracingSearch {
      * A model state, paired with the state that the {@code target} call of {@link TracingSearch#observed} saw.
      * {@code observed} is null until that call takes effect.
      */
-    private record TrackedState(Object state, @Nullable Object observed) {}
+    private record TrackedState(Object state, @Nullable Object observed) {
+        // Written out for the reason given in ReferenceSearch.Configuration.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof TrackedState tracked
+                    && state.equals(tracked.state)
+                    && Objects.equals(observed, tracked.observed);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * state.hashCode() + Objects.hashCode(observed);
+        }
+    }
 
     /** Applies an action to the model state of a {@link TrackedState}, and leaves the observed state unchanged. */
     private record TrackedAction(Action action) implements Action {
         @Override
         public List<Object> after(Object state) {
             TrackedState before = (TrackedState) state;
-            return action.after(before.state).stream()
-                    .map(next -> (Object) new TrackedState(next, before.observed))
-                    .toList();
+            List<Object> states = action.after(before.state);
+            List<Object> tracked = new ArrayList<>(states.size());
+            for (Object next : states) {
+                tracked.add(new TrackedState(next, before.observed));
+            }
+            return tracked;
         }
     }
 

@@ -69,9 +69,10 @@ final class EtcdReport {
 
     /** Returns whether a file that starts with this text, below any prompt or title, belongs to a report. */
     static boolean isReportFile(String head) {
-        return head.matches(
-                "(?s)([^{}]*[^{}\\[\\s]\\s*\\n)?\\s*\\{\\s*\"(Client(Id|ID)\"\\s*:\\s*\\d+\\s*,\\s*\"Input\"\\s*:\\s*\\{\\s*\"Type"
-                        + "(?!\"\\s*:\\s*(?i:\\d|\"(get|put|append|read|write|delete|cas)\"))|Request\"\\s*:\\s*\\{\\s*\"Key)\".*");
+        return head.contains("{")
+                && head.matches(
+                        "(?s)([^{}]*[^{}\\[\\s]\\s*\\n)?\\s*\\{\\s*\"(Client(Id|ID)\"\\s*:\\s*\\d+\\s*,\\s*\"Input\"\\s*:\\s*\\{\\s*\"Type"
+                                + "(?!\"\\s*:\\s*(?i:\\d|\"(get|put|append|read|write|delete|cas)\"))|Request\"\\s*:\\s*\\{\\s*\"Key)\".*");
     }
 
     /**
