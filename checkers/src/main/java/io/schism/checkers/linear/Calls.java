@@ -147,6 +147,15 @@ final class Calls {
         return returned[call] != NEVER;
     }
 
+    /** Returns the number of distinct actions among the indeterminate calls invoked before a history index. */
+    long distinctIndeterminate(int before) {
+        return IntStream.range(0, invokedBefore(before))
+                .filter(call -> !ok(call))
+                .map(this::action)
+                .distinct()
+                .count();
+    }
+
     /** Returns the call that completed at the given history index. */
     int returnedAt(int index) {
         for (int call = 0; call < size(); call++) {

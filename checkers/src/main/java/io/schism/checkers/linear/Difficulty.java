@@ -8,25 +8,35 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/**
- * Says what has kept a search from a verdict, and what to record differently.
- *
- * @param verified the history index before which all completions are known to be linearizable
- */
-record Difficulty(Calls calls, Object initial, int verified) {
+/** Says what has kept the calls on a key from a verdict, and what to record differently. */
+record Difficulty(Calls calls, Object initial) {
     private static final int MAX_VALUE_LENGTH = 40;
 
-    /** Returns how far the calls were verified and what was open there, in parentheses, followed by the remedy. */
+    /** Returns the cause and its remedy for the calls as a whole. */
     String describe() {
+        int open = 0;
+        int peak = 0;
+        for (int event : calls.events()) {
+            open += !calls.ok(event >> 1) ? 0 : (event & 1) == 0 ? 1 : -1;
+            peak = Math.max(peak, open);
+        }
+        return remedy(peak, calls.distinctIndeterminate(Calls.NEVER));
+    }
+
+    /**
+     * Returns how far a search came and what was open there, in parentheses, followed by the cause and its remedy.
+     *
+     * @param verified the history index before which all completions are known to be linearizable
+     */
+    String describe(int verified) {
         int invoked = calls.invokedBefore(verified);
         long returned = IntStream.range(0, invoked)
                 .filter(call -> calls.returned(call) < verified)
                 .count();
-        int[] indeterminate =
-                IntStream.range(0, invoked).filter(call -> !calls.ok(call)).toArray();
-        long distinct =
-                IntStream.of(indeterminate).map(calls::action).distinct().count();
-        long concurrent = invoked - returned - indeterminate.length;
+        long indeterminate =
+                IntStream.range(0, invoked).filter(call -> !calls.ok(call)).count();
+        long distinct = calls.distinctIndeterminate(verified);
+        long concurrent = invoked - returned - indeterminate;
         return String.format(
                 Locale.ROOT,
                 "(verified the first %,d of %s; at that point, %,d were concurrent, and %,d indeterminate ones"
@@ -34,9 +44,9 @@ record Difficulty(Calls calls, Object initial, int verified) {
                 returned,
                 Formats.count(IntStream.range(0, calls.size()).filter(calls::ok).count(), "ok operation"),
                 concurrent,
-                indeterminate.length,
+                indeterminate,
                 Formats.count(distinct, "distinct argument"),
-                repetition().orElseGet(() -> remedy(concurrent, distinct)));
+                remedy(concurrent, distinct));
     }
 
     /** A register or a queue needs no search at all if its values are unique. */
@@ -54,10 +64,12 @@ record Difficulty(Calls calls, Object initial, int verified) {
     }
 
     /** Each concurrent call, and each distinct indeterminate one, can double the search. */
-    private static String remedy(long concurrent, long distinctIndeterminate) {
-        return concurrent >= distinctIndeterminate
-                ? "the concurrency makes it hard, so use fewer clients on each key"
-                : "the indeterminate operations make it hard, so record definite failures as fail, and move to a new"
-                        + " key every few hundred operations";
+    private String remedy(long concurrent, long distinctIndeterminate) {
+        return repetition()
+                .orElse(
+                        concurrent >= distinctIndeterminate
+                                ? "the concurrency makes it hard, so use fewer clients on each key"
+                                : "the indeterminate operations make it hard, so record definite failures as fail, and move to a new"
+                                        + " key every few hundred operations");
     }
 }

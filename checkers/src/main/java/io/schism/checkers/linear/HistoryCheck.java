@@ -5,6 +5,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NullRead;
 import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -145,7 +146,12 @@ final class HistoryCheck {
     }
 
     static SearchResult checkKey(Calls calls, Object initial, Thresholds thresholds, BudgetMeter meter) {
-        SearchResult result = checkWithoutSearch(calls, initial, meter);
+        SearchResult result;
+        try {
+            result = checkWithoutSearch(calls, initial, meter);
+        } catch (BudgetExceededException e) {
+            throw new BudgetExceededException(e.getMessage() + "; " + new Difficulty(calls, initial).describe());
+        }
         return result != null ? result : Portfolio.decide(calls, initial, thresholds, meter);
     }
 

@@ -3,7 +3,6 @@ package io.schism.checkers.linear;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +48,8 @@ final class Portfolio {
         try {
             return portfolio.takeTurns(thresholds.firstTurn());
         } catch (BudgetExceededException e) {
-            Difficulty difficulty = new Difficulty(portfolio.calls, initial, portfolio.verified());
-            throw new BudgetExceededException(e.getMessage() + " " + difficulty.describe());
+            Difficulty difficulty = new Difficulty(portfolio.calls, initial);
+            throw new BudgetExceededException(e.getMessage() + " " + difficulty.describe(portfolio.verified()));
         }
     }
 
@@ -70,7 +69,7 @@ final class Portfolio {
                     return result;
                 }
             }
-            if (greedy == null && distinctIndeterminate() > 1) {
+            if (greedy == null && calls.distinctIndeterminate(Calls.NEVER) > 1) {
                 greedy = Search.start(calls, initial, Indeterminacy.GREEDY, meter.share(1));
             }
             result = greedy == null || greedyFailed ? null : greedy.advance(Calls.NEVER, GREEDY_FACTOR * effort);
@@ -105,13 +104,5 @@ final class Portfolio {
     /** Returns the history index before which all completions are known to be linearizable. */
     private int verified() {
         return Math.max(exact.reached(), greedy == null ? 0 : greedy.reached());
-    }
-
-    private long distinctIndeterminate() {
-        return IntStream.range(0, calls.size())
-                .filter(call -> !calls.ok(call))
-                .map(calls::action)
-                .distinct()
-                .count();
     }
 }

@@ -124,7 +124,8 @@ class BoundsTest {
         Model queue = Models.named("fifo-queue");
         Calls calls = DifferentialTest.calls(queue, generate("fifo-queue", 0.1, TIMEOUTS, new Random(1), 10, 400));
 
-        assertThatThrownBy(() -> Portfolio.decide(calls, queue.initial(null), Thresholds.DEFAULT, meter().withSteps(1)))
+        assertThatThrownBy(() ->
+                        HistoryCheck.checkKey(calls, queue.initial(null), Thresholds.DEFAULT, meter().withSteps(1)))
                 .hasMessageMatching(".*; \\d+ is enqueued \\d times, .* make each value unique.*");
     }
 
@@ -138,8 +139,7 @@ class BoundsTest {
         Model model = Models.named("multi-register");
         History history = RandomHistories.generate(
                 ReferenceModel.named(model.name()), ReferenceModel::call, faults, new Random(1), clients, 200);
-        return new Difficulty(DifferentialTest.calls(model, history), model.initial(null), history.size() / 2)
-                .describe();
+        return new Difficulty(DifferentialTest.calls(model, history), model.initial(null)).describe();
     }
 
     private static History small(String kind, int seed) {
