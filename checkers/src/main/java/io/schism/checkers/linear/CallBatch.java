@@ -26,6 +26,8 @@ final class CallBatch {
 
     private static final int INITIAL_ROWS = 16;
     private static final int RECENT_ACTIONS = 256;
+    private static final int CHARACTERS_PER_WEIGHT = 64;
+    private static final int LOOKAHEAD_WEIGHT = 127;
 
     /** A direct-mapped cache. Register histories repeat a few actions, whose calls then share one object. */
     private final @Nullable Action[] recent = new @Nullable Action[RECENT_ACTIONS];
@@ -33,6 +35,7 @@ final class CallBatch {
     private @Nullable Action[] actions = new @Nullable Action[INITIAL_ROWS];
     private long[] numbers = new long[INITIAL_ROWS * COLUMNS];
     private int size;
+    private long extraWeight;
 
     /**
      * Appends a {@link Call} to a list, and returns its row.
@@ -45,12 +48,28 @@ final class CallBatch {
             actions = Arrays.copyOf(actions, 2 * size);
         }
         actions[size] = action instanceof RegisterAction ? interned(action) : action;
+        extraWeight += extraWeight(action);
         int offset = size * COLUMNS;
         numbers[offset + INVOKED] = invoked;
         numbers[offset + RETURNED] = returned;
         numbers[offset + INDEX] = index;
         numbers[offset + PREVIOUS] = previous;
         return size++;
+    }
+
+    /**
+     * Returns the weight of the actions beyond one for each call. The batch must stay short if it holds objects that
+     * are large or whose search makes much garbage, or they would survive the collections of that garbage.
+     */
+    long extraWeight() {
+        return extraWeight;
+    }
+
+    private static int extraWeight(Action action) {
+        if (action instanceof RegisterAction.Read read && read.value() instanceof String text) {
+            return text.length() / CHARACTERS_PER_WEIGHT;
+        }
+        return Lookahead.isNeededFor(action) ? LOOKAHEAD_WEIGHT : 0;
     }
 
     private Action interned(Action action) {
@@ -82,5 +101,6 @@ final class CallBatch {
     void clear() {
         Arrays.fill(actions, 0, size, null);
         size = 0;
+        extraWeight = 0;
     }
 }

@@ -26,6 +26,10 @@ final class DormantCalls {
                 .add(call);
     }
 
+    List<Call> all() {
+        return byValue.values().stream().flatMap(List::stream).toList();
+    }
+
     boolean isEmpty() {
         return byValue.isEmpty();
     }

@@ -200,11 +200,14 @@ final class HistoryShrinker {
         spend(size);
         try {
             Search search = Search.start(
-                    UnobservedCalls.drop(select(kept)), initial, Indeterminacy.EXACT, meter.withSteps(STEPS_PER_ATTEMPT + 2L * size));
+                    UnobservedCalls.drop(select(kept)),
+                    initial,
+                    Indeterminacy.EXACT,
+                    meter.withSteps(STEPS_PER_ATTEMPT + 2L * size));
             SearchResult result = search.advance(Calls.NEVER, EFFORT_PER_ATTEMPT + EFFORT_PER_CALL * size);
             work += search.effort() / EFFORT_PER_WORK;
             return result != null && result.isInvalid()
-                    ? all.returnedAt(search.locate(result, initial).failing())
+                    ? all.returnedAt(search.locate(result).failing())
                     : -1;
         } catch (BudgetExceededException e) {
             meter.checkTime();

@@ -6,6 +6,7 @@ import io.schism.checkers.internal.model.LockAction;
 import io.schism.checkers.internal.model.QueueAction;
 import io.schism.checkers.internal.model.RegisterAction;
 import io.schism.checkers.internal.model.SetAction;
+import io.schism.checkers.internal.model.TransactionAction;
 import io.schism.checkers.linear.Frontier.Call;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.spi.check.BudgetMeter;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,15 @@ import org.jspecify.annotations.Nullable;
  * the buffer if nothing has been forgotten yet, and otherwise from the archive.
  */
 final class KeyCheck {
+    /** The number of calls other than appends by which windows overlap if they {@linkplain Family#looksAhead look ahead}. */
+    private static final int OVERLAP = 64;
+
+    /** How much shorter such windows are, so that the many states of their search become garbage while they are young. */
+    private static final int SHORTER = 4;
+
+    /** The effort that a key which may have retired spends on a frontier without an overlap. */
+    private static final Thresholds.Effort RETIRING = new Thresholds.Effort(20_000, 500);
+
     enum Status {
         /** No violation so far. The buffer holds the calls after the frontier. */
         WINDOWED,
@@ -40,13 +51,20 @@ final class KeyCheck {
     private enum Family {
         /** Reads, writes and compare-and-sets, also of a lock's owner, which allow {@link DormantCalls}. */
         REGISTER,
-        /** Queues, sets and appends, whose efficient algorithms need to see all calls. */
+        /** Reads, writes and appends of text, which need a {@link Lookahead} and allow {@link DormantUpdates}. */
+        TEXT,
+        /** Transactions on several registers, which are searched like {@link #TEXT}. */
+        TRANSACTION,
+        /** Queues and sets, whose efficient algorithms need to see all calls. */
         COLLECTION,
         OTHER;
 
         static Family of(Action action) {
             if (action instanceof RegisterAction || action instanceof LockAction) {
-                return action instanceof RegisterAction.Append ? COLLECTION : REGISTER;
+                return action instanceof RegisterAction.Append ? TEXT : REGISTER;
+            }
+            if (action instanceof TransactionAction) {
+                return TRANSACTION;
             }
             return action instanceof QueueAction
                             || action instanceof BagAction
@@ -54,6 +72,10 @@ final class KeyCheck {
                             || action.impossibleReason() != null
                     ? COLLECTION
                     : OTHER;
+        }
+
+        boolean looksAhead() {
+            return this == TEXT || this == TRANSACTION;
         }
     }
 
@@ -116,6 +138,7 @@ final class KeyCheck {
     private @Nullable List<Call> buffer;
     private @Nullable Frontier frontier;
     private @Nullable DormantCalls dormant;
+    private @Nullable DormantUpdates dormantUpdates;
     private @Nullable Problem problem;
     private @Nullable Violation violation;
 
@@ -124,6 +147,12 @@ final class KeyCheck {
 
     /** The index of the last completion that acknowledged an update. */
     private long lastUpdate = -1;
+
+    /** The number of calls at the start of the buffer that the last window has searched too. */
+    private int overlapping;
+
+    /** Whether all calls so far read, write or append text. */
+    private boolean onlyText = true;
 
     private boolean reported;
     private int probedSize;
@@ -164,7 +193,12 @@ final class KeyCheck {
 
     private void buffer(Call call, int expectedSize) {
         Family own = Family.of(call.action());
-        if (status == Status.WINDOWED && (own == Family.COLLECTION || (family != null && family != own))) {
+        onlyText = onlyText && isOnText(call.action());
+        if (family == Family.TEXT && onlyText) {
+            own = Family.TEXT;
+        }
+        boolean fits = own == Family.TEXT ? onlyText : own != Family.COLLECTION && (family == null || family == own);
+        if (status == Status.WINDOWED && !fits) {
             stopWindows();
         }
         family = own;
@@ -179,6 +213,14 @@ final class KeyCheck {
             slot--;
         }
         buffer.add(slot, call);
+    }
+
+    private static boolean isOnText(Action action) {
+        return switch (action) {
+            case RegisterAction.Read read -> RegisterAccess.isText(read.value());
+            case RegisterAction.Write write -> RegisterAccess.isText(write.value());
+            default -> action instanceof RegisterAction.Append;
+        };
     }
 
     /**
@@ -250,47 +292,96 @@ final class KeyCheck {
      * @param cut the position of the key's oldest invocation whose outcome is not known yet
      */
     void advance(long cut, Shared shared, BudgetMeter meter) {
+        advance(cut, false, shared, meter);
+    }
+
+    private void advance(long cut, boolean last, Shared shared, BudgetMeter meter) {
+        if (is(Status.WINDOWED)
+                && family == Family.TEXT
+                && !(shared.initial instanceof Optional<?> value && RegisterAccess.isText(value.orElse(null)))) {
+            stopWindows();
+        }
         List<Call> all = buffer == null ? List.of() : buffer;
+        int length = Math.ceilDiv(shared.thresholds.windowCalls(), looksAhead() ? SHORTER : 1);
         int from = 0;
+        int to = overlapping;
         while (is(Status.WINDOWED)) {
-            int to = from;
-            while (to < all.size()
-                    && to - from < shared.thresholds.windowCalls()
-                    && all.get(to).invoked() < cut) {
+            int limit = to + length;
+            while (to < Math.min(all.size(), limit) && all.get(to).invoked() < cut) {
                 to++;
             }
             long end = to < all.size() ? Math.min(cut, all.get(to).invoked()) : cut;
-            search(all.subList(from, to), end, shared, meter);
+            List<Call> added = all.subList(from, to);
+            int overlap = last && end == cut && looksAhead() ? added.size() : overlap(added, shared);
+            if (end == cut || overlap < added.size()) {
+                from = to - search(added, overlap, end, end == Call.NEVER && !last, shared, meter);
+            }
             if (end == cut && is(Status.WINDOWED)) {
-                buffer = to == all.size() ? null : new ArrayList<>(all.subList(to, all.size()));
+                buffer = from == all.size() ? null : new ArrayList<>(all.subList(from, all.size()));
+                overlapping = to - from;
                 return;
             }
-            from = to;
         }
     }
 
-    private void search(List<Call> added, long cut, Shared shared, BudgetMeter meter) {
+    /**
+     * Returns whether {@link #advance} would mostly repeat the overlap of the previous window. A key without an open call
+     * may have retired, and gets the chance to shed an overlap of the usual length.
+     */
+    boolean canWait(long cut) {
+        return buffer != null
+                && buffer.size() < 2 * overlapping
+                && (cut != Call.NEVER || overlapping > SHORTER * OVERLAP);
+    }
+
+    private boolean looksAhead() {
+        return family != null && family.looksAhead();
+    }
+
+    /** Returns how many of a window's last calls the next window needs again. Appends tell a lookahead nothing. */
+    private int overlap(List<Call> added, Shared shared) {
+        int missing = looksAhead() ? Math.min(OVERLAP, shared.thresholds.windowCalls()) : 0;
+        int first = added.size();
+        while (first > 0 && missing > 0) {
+            missing -= added.get(--first).action() instanceof RegisterAction.Append ? 0 : 1;
+        }
+        return added.size() - first;
+    }
+
+    /**
+     * Searches one window, and returns how many of its last calls the next one needs again.
+     *
+     * @param idle whether the key has no open call, so that it may have retired and should keep no calls
+     */
+    private int search(List<Call> added, int overlap, long cut, boolean idle, Shared shared, BudgetMeter meter) {
         if (frontier == null && added.isEmpty()) {
-            return;
+            return 0;
         }
         Frontier start = frontier == null ? Frontier.initial(shared.initial) : frontier;
-        boolean register = family == Family.REGISTER;
-        if (register && dormant == null && !(allOk(added) && allOk(start.pending()))) {
-            dormant = new DormantCalls();
+        Window window = new Window(start, select(start, added, cut), cut);
+        Window.WindowResult outcome = idle && overlap > 0 ? attempt(window, cut, RETIRING, meter) : null;
+        if (outcome instanceof Window.Passed passed
+                && passed.frontier().configurations().size() > OVERLAP) {
+            outcome = null; // The calls take less memory.
         }
-        Window window = new Window(start, dormant == null ? added : dormant.select(start.pending(), added), cut);
-        Window.WindowResult outcome = attempt(window, register, shared, meter);
+        int kept = outcome == null ? overlap : 0;
+        long resume = kept == 0 ? cut : added.get(added.size() - kept).invoked();
+        if (outcome == null) {
+            outcome = attempt(window, resume, shared.thresholds.window(), meter);
+        }
         if (outcome == null && spentGreedily == null) {
             spentGreedily = new ArrayList<>();
-            outcome = attempt(window, register, shared, meter);
+            outcome = attempt(window, resume, shared.thresholds.window(), meter);
         }
         if (outcome instanceof Window.Passed passed) {
             frontier = shared.pooled(passed.frontier());
             if (spentGreedily != null) {
                 spentGreedily.addAll(passed.spent());
             }
-            for (Call unused : passed.unused()) {
-                Objects.requireNonNull(dormant).add(unused);
+            if (dormantUpdates != null) {
+                dormantUpdates.passed(passed.unused(), added.subList(added.size() - kept, added.size()));
+            } else {
+                passed.unused().forEach(call -> Objects.requireNonNull(dormant).add(call));
             }
             dormant = dormant == null || dormant.isEmpty() ? null : dormant;
         } else if (outcome instanceof Window.Failed failed
@@ -300,10 +391,33 @@ final class KeyCheck {
         } else {
             stopWindows();
         }
+        return kept;
+    }
+
+    /** Returns the new calls of a window, with the indeterminate ones that it needs. */
+    private List<Call> select(Frontier start, List<Call> added, long cut) {
+        if (dormant == null && dormantUpdates == null && allOk(added) && allOk(start.pending())) {
+            return added;
+        }
+        if (looksAhead()) {
+            if (dormantUpdates == null) {
+                // Until its first append, the key was a register.
+                dormantUpdates = new DormantUpdates(dormant == null ? List.of() : dormant.all());
+                dormant = null;
+            }
+            return dormantUpdates.select(start.pending(), added, cut);
+        }
+        if (family == Family.REGISTER && dormant == null) {
+            dormant = new DormantCalls();
+        }
+        return dormant == null ? added : dormant.select(start.pending(), added);
     }
 
     /** Returns whether a failed window proves a violation, which after a greedy window takes a refutation. */
     private boolean isViolation(Window.Failed failed, Window window, long from, BudgetMeter meter) {
+        if (looksAhead()) {
+            return spentGreedily == null && (dormantUpdates == null || dormantUpdates.isExact());
+        }
         if (spentGreedily == null) {
             return true;
         }
@@ -324,9 +438,10 @@ final class KeyCheck {
     }
 
     /** Returns the outcome of the window, or null if it needs too many configurations or the time is up. */
-    private Window.@Nullable WindowResult attempt(Window window, boolean register, Shared shared, BudgetMeter meter) {
+    private Window.@Nullable WindowResult attempt(
+            Window window, long resume, Thresholds.Effort limit, BudgetMeter meter) {
         try {
-            return window.search(spentGreedily != null, !register, shared.thresholds.window(), meter.share(1));
+            return window.search(resume, spentGreedily != null, family == Family.OTHER, limit, meter.share(1));
         } catch (BudgetExceededException e) {
             return null;
         }
@@ -343,6 +458,7 @@ final class KeyCheck {
     private void stopWindows() {
         status = frontier == null ? Status.BUFFERED : Status.DEFERRED;
         dormant = null;
+        dormantUpdates = null;
         if (status == Status.DEFERRED) {
             forget();
         }
@@ -371,7 +487,7 @@ final class KeyCheck {
     /** Checks the remaining calls. Afterwards the key is valid, invalid, deferred or undecided. */
     void conclude(Shared shared, BudgetMeter meter) {
         if (frontier != null && waiting()) {
-            advance(Call.NEVER, shared, meter);
+            advance(Call.NEVER, true, shared, meter);
         }
         if (is(Status.WINDOWED) && frontier != null) {
             status = Status.VALID;
@@ -413,5 +529,6 @@ final class KeyCheck {
         frontier = null;
         spentGreedily = null;
         dormant = null;
+        dormantUpdates = null;
     }
 }

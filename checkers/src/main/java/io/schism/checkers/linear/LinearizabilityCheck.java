@@ -100,7 +100,7 @@ final class LinearizabilityCheck implements IncrementalCheck {
             return;
         }
         add(invocation, open.pairedPosition(), operation);
-        if (++batched >= batchCalls) {
+        if (++batched + batch.extraWeight() >= batchCalls) {
             advance(false);
         }
     }
@@ -184,7 +184,9 @@ final class LinearizabilityCheck implements IncrementalCheck {
             for (Pending call : calls) {
                 cut = Math.min(cut, call.position());
             }
-            key.advance(cut, shared, windows);
+            if (probe || !key.canWait(cut)) {
+                key.advance(cut, shared, windows);
+            }
             if (probe && key.is(Status.BUFFERED)) {
                 probe(key, calls, meter);
             }

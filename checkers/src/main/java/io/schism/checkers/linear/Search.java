@@ -31,8 +31,8 @@ import shaded.schism.com.carrotsearch.hppc.IntArrayList;
  *   <li><b>Unobserved steps.</b> If an overwrite or an indeterminate call enables no eager read, it is not followed
  *       directly by an overwrite. Its effect would never be observed, and omitting it leads to a configuration that
  *       covers the result.
- *   <li><b>Lookahead.</b> With appends, an order that an upcoming read rules out is dropped immediately
- *       ({@link AppendLookahead}).
+ *   <li><b>Lookahead.</b> With appends or transactions, an order that a later read rules out is dropped at once, and
+ *       orders that no read tells apart are merged ({@link Lookahead}).
  *   <li><b>Sequential calls.</b> A call that overlaps no other is applied directly.
  * </ol>
  *
@@ -45,12 +45,14 @@ final class Search {
     private static final int EFFORT_PER_CONFIGURATION = 10;
 
     private final Calls calls;
+    private final List<Frontier.Configuration> start;
+    private final Indeterminacy mode;
     private final BudgetMeter meter;
     private final ConfigurationLayout layout;
     private final int[] events;
     private final Transitions transitions;
     private final PendingCalls pending;
-    private final @Nullable AppendLookahead lookahead;
+    private final @Nullable Lookahead lookahead;
     private final Successors successors;
 
     /** The ok calls invoked since the last completion, which the configurations do not reflect yet. */
@@ -68,13 +70,15 @@ final class Search {
     /** Creates a search from the given configurations, whose pending calls are the first of the calls. */
     Search(Calls calls, List<Frontier.Configuration> start, Indeterminacy mode, BudgetMeter meter) {
         this.calls = calls;
+        this.start = start;
+        this.mode = mode;
         this.meter = meter;
         this.events = calls.events();
         this.layout = new ConfigurationLayout(calls, events, mode);
         this.transitions = new Transitions(calls.actions(), meter);
         Effect[] effects = calls.actions().stream().map(Action::effect).toArray(Effect[]::new);
         this.pending = new PendingCalls(calls, layout, effects);
-        this.lookahead = AppendLookahead.of(calls);
+        this.lookahead = Lookahead.of(calls, layout, effects, transitions, pending);
         this.successors = new Successors(calls, layout, effects, transitions, pending, lookahead, meter);
         this.current = new Configurations(layout, meter);
         this.next = new Configurations(layout, meter);
@@ -106,7 +110,7 @@ final class Search {
     /** Searches for a linearization of the calls. */
     static SearchResult run(Calls calls, Object initial, BudgetMeter meter) {
         Search search = start(UnobservedCalls.drop(calls), initial, Indeterminacy.EXACT, meter);
-        return search.locate(search.runUntil(Calls.NEVER, Long.MAX_VALUE), initial);
+        return search.locate(search.runUntil(Calls.NEVER, Long.MAX_VALUE));
     }
 
     /**
@@ -115,7 +119,23 @@ final class Search {
      * @throws BudgetExceededException if that takes more than the given {@link #effort}
      */
     SearchResult runUntil(int end, long maxEffort) {
-        SearchResult result = advance(end, maxEffort);
+        return finished(advance(end, maxEffort));
+    }
+
+    /**
+     * Like {@link #runUntil}, but leaves {@link #configurations} that also suit calls which this search does not have.
+     *
+     * @param sight the history index of a completion, not before {@code end}, up to which no invocation is missing;
+     *     configurations that cannot get past it may be dropped
+     */
+    SearchResult runPartly(int end, int sight, long maxEffort) {
+        if (lookahead != null) {
+            lookahead.limit(sight, false);
+        }
+        return finished(process(end, maxEffort));
+    }
+
+    private static SearchResult finished(@Nullable SearchResult result) {
         if (result == null) {
             throw new BudgetExceededException("the search exceeded its limit of configurations");
         }
@@ -123,11 +143,11 @@ final class Search {
     }
 
     /**
-     * Finds the end of the shortest invalid prefix by bisection. This is necessary with {@link AppendLookahead}, which
-     * makes the search fail before it reaches the offending read.
+     * Returns a result of this search with the first completion that no configuration can get past. Finds that by
+     * bisection if the {@link Lookahead} has made the search fail before it reached the offending read.
      */
-    SearchResult locate(SearchResult early, Object initial) {
-        if (!early.isInvalid() || lookahead == null) {
+    SearchResult locate(SearchResult early) {
+        if (!early.isInvalid() || lookahead == null || lookahead.horizon() <= early.failing()) {
             return early;
         }
         int horizon = lookahead.horizon();
@@ -140,12 +160,8 @@ final class Search {
         int high = returns.length - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            // Pending calls can keep their recorded actions here: lookahead is used only with reads, writes and
-            // appends, writes and appends do not depend on their responses, and upTo drops pending reads.
-            Calls prefix = calls.upTo(returns[middle], invocation -> calls.actionOf(calls.invokedAt(invocation)));
-            if (start(UnobservedCalls.drop(prefix), initial, Indeterminacy.EXACT, meter)
-                    .runUntil(Calls.NEVER, Long.MAX_VALUE)
-                    .isInvalid()) {
+            Search shorter = new Search(calls, start, mode, meter.share(1));
+            if (shorter.runUntil(returns[middle], Long.MAX_VALUE).isInvalid()) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -169,6 +185,13 @@ final class Search {
      * {@link #effort} exceeds {@code maxEffort} first; a further call then continues the search.
      */
     @Nullable SearchResult advance(int end, long maxEffort) {
+        if (lookahead != null) {
+            lookahead.limit(end, true);
+        }
+        return process(end, maxEffort);
+    }
+
+    private @Nullable SearchResult process(int end, long maxEffort) {
         for (int i = nextEvent; i < events.length; i++) {
             int call = events[i] >> 1;
             if ((events[i] & 1) == 0) {
@@ -180,21 +203,21 @@ final class Search {
                 continue;
             }
             if (calls.returned(call) > end) {
-                break;
+                nextEvent = i;
+                return SearchResult.valid(explored);
             }
             completionIndex = calls.returned(call);
-            if (lookahead != null) {
-                lookahead.advance(completionIndex);
-            }
             applyNewCalls();
             if (!complete(call, maxEffort)) {
                 nextEvent = i;
                 return null;
             }
             if (current.alive() == 0) {
-                return SearchResult.invalid(calls.returned(call), lastStates(), explored);
+                return SearchResult.invalid(
+                        calls.returned(call), lookahead == null ? lastStates() : List.of(), explored);
             }
         }
+        nextEvent = events.length;
         return SearchResult.valid(explored);
     }
 
@@ -203,7 +226,7 @@ final class Search {
      * the only configuration to exactly one state. Returns whether it did.
      */
     private boolean applyAlone(int call, int end) {
-        if (!pending.isEmpty() || current.size() != 1 || lookahead != null || calls.returned(call) > end) {
+        if (!pending.isEmpty() || current.size() != 1 || calls.returned(call) > end) {
             return false;
         }
         long[] words = current.words();
@@ -304,7 +327,6 @@ final class Search {
                 .distinct()
                 .limit(SearchResult.MAX_STATES)
                 .mapToObj(transitions::state)
-                .filter(state -> !state.equals(AppendLookahead.UNOBSERVED))
                 .toList();
     }
 

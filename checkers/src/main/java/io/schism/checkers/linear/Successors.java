@@ -5,7 +5,6 @@ import io.schism.checkers.model.Action.Effect;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +17,11 @@ final class Successors {
     private final Effect[] effects;
     private final Transitions transitions;
     private final PendingCalls pending;
-    private final @Nullable AppendLookahead lookahead;
+    private final @Nullable Lookahead lookahead;
     private final BudgetMeter meter;
 
     // The call that is returning, and its place in a configuration.
     private Action returning = state -> List.of();
-    private int completionIndex;
     private int doneWord;
     private int freeWord;
     private long bit;
@@ -41,15 +39,13 @@ final class Successors {
     private final int[] lastTrial;
     private int trial;
 
-    private int unobservedState = -1;
-
     Successors(
             Calls calls,
             ConfigurationLayout layout,
             Effect[] effects,
             Transitions transitions,
             PendingCalls pending,
-            @Nullable AppendLookahead lookahead,
+            @Nullable Lookahead lookahead,
             BudgetMeter meter) {
         this.calls = calls;
         this.layout = layout;
@@ -67,7 +63,9 @@ final class Successors {
     void prepare(int call) {
         eventNumber++;
         returning = calls.actionOf(call);
-        completionIndex = calls.returned(call);
+        if (lookahead != null) {
+            lookahead.advance(calls.returned(call));
+        }
         doneWord = wordOf(call, false);
         freeWord = wordOf(call, true);
         bit = 1L << layout.slot[call];
@@ -103,7 +101,7 @@ final class Successors {
             if (overwrites && unobserved) {
                 continue;
             }
-            int code = next(state, action);
+            int code = transitions.next(state, action);
             if (code == Transitions.IMPOSSIBLE) {
                 continue;
             }
@@ -123,7 +121,10 @@ final class Successors {
             if (lastTrial[action] == trial || (overwrites && unobserved) || allApplied(action)) {
                 continue;
             }
-            int code = next(state, action);
+            if (lookahead != null && lookahead.isUseless(action, state)) {
+                continue;
+            }
+            int code = transitions.next(state, action);
             if (code == Transitions.IMPOSSIBLE || (code == state && (!overwrites || !hasOverwriteToFree(-1)))) {
                 continue;
             }
@@ -227,98 +228,7 @@ final class Successors {
      */
     boolean isEager(int state, int call) {
         int action = calls.action(call);
-        return effects[action] != Effect.CHANGES && next(state, action) == state;
-    }
-
-    /** Returns the state after the action, encoded as in {@link Transitions#next}. */
-    private int next(int state, int action) {
-        if (state != unobservedState) {
-            return transitions.next(state, action);
-        }
-        return switch (effects[action]) {
-            case READS -> Transitions.IMPOSSIBLE;
-            case CHANGES -> unobservedState;
-            case OVERWRITES -> transitions.next(transitions.number(Optional.empty()), action);
-        };
-    }
-
-    /**
-     * Returns whether an upcoming read can no longer be satisfied from the working configuration {@code scratch}. As a
-     * side effect, replaces a value that no read can observe with {@link AppendLookahead#UNOBSERVED}.
-     */
-    private boolean isDeadEnd(AppendLookahead ahead) {
-        Object state = transitions.state((int) scratch[0]);
-        int i = 0;
-        for (int read = ahead.read(i); read >= 0; read = ahead.read(++i)) {
-            if (!isDone(read)
-                    && !ahead.isPrefixOf(state, read)
-                    && !hasPrefixFromPendingWrite(ahead, read)
-                    && !ahead.hasPrefixFromLaterWrite(read)) {
-                return true;
-            }
-        }
-        if (unobservedState < 0) {
-            unobservedState = transitions.number(AppendLookahead.UNOBSERVED);
-        }
-        if (scratch[0] != unobservedState && isUnobservable(ahead, state)) {
-            scratch[0] = unobservedState;
-        }
-        return false;
-    }
-
-    private boolean isDone(int read) {
-        return calls.invoked(read) < completionIndex && (scratch[wordOf(read, false)] & (1L << layout.slot[read])) != 0;
-    }
-
-    private boolean hasPrefixFromPendingWrite(AppendLookahead ahead, int read) {
-        for (int i = 0; i < pending.updates.size(); i++) {
-            Action action = calls.actionOf(pending.updates.get(i));
-            if (isUnappliedWrite(pending.updates.get(i)) && ahead.writesPrefixOf(action, read)) {
-                return true;
-            }
-        }
-        for (int i = 0; i < pending.indeterminateActions.size(); i++) {
-            if (effects[pending.indeterminateActions.get(i)] == Effect.OVERWRITES
-                    && ahead.writesPrefixOf(calls.actions().get(pending.indeterminateActions.get(i)), read)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean isUnappliedWrite(int call) {
-        return effects[calls.action(call)] == Effect.OVERWRITES
-                && (scratch[wordOf(call, false)] & (1L << layout.slot[call])) == 0;
-    }
-
-    /**
-     * Returns whether a pending write must overwrite the register value {@code state} before any read can observe that
-     * value.
-     */
-    private boolean isUnobservable(AppendLookahead ahead, Object state) {
-        int deadline = Calls.NEVER;
-        for (int i = 0; i < pending.updates.size(); i++) {
-            int call = pending.updates.get(i);
-            boolean bound = isUnappliedWrite(call) && (scratch[wordOf(call, true)] & (1L << layout.slot[call])) == 0;
-            if (bound) {
-                deadline = Math.min(deadline, calls.returned(call));
-            }
-        }
-        if (deadline == Calls.NEVER) {
-            return false;
-        }
-        for (int i = 0; i < pending.reads.size(); i++) {
-            if (!isDone(pending.reads.get(i)) && ahead.isPrefixOf(state, pending.reads.get(i))) {
-                return false;
-            }
-        }
-        int i = 0;
-        for (int read = ahead.laterRead(i); read >= 0 && calls.invoked(read) < deadline; read = ahead.laterRead(++i)) {
-            if (ahead.isPrefixOf(state, read)) {
-                return false;
-            }
-        }
-        return true;
+        return effects[action] != Effect.CHANGES && transitions.next(state, action) == state;
     }
 
     /**
@@ -326,12 +236,13 @@ final class Successors {
      * been applied in it. Otherwise queues the configuration so that more pending calls are applied to it.
      */
     private void enqueueSuccessor(Configurations work, Configurations next, boolean unobserved) {
-        if (lookahead != null && isDeadEnd(lookahead)) {
+        Lookahead.Outcome outcome = lookahead == null ? Lookahead.Outcome.KEPT : lookahead.simplify(scratch);
+        if (outcome == Lookahead.Outcome.DEAD_END) {
             return;
         }
         if ((scratch[doneWord] & bit) == 0) {
-            if (scratch[0] == unobservedState || returning.isStillPossible(transitions.state((int) scratch[0]))) {
-                work.add(scratch, unobserved);
+            if (returning.isStillPossible(transitions.state((int) scratch[0]))) {
+                work.add(scratch, unobserved && outcome == Lookahead.Outcome.KEPT);
             }
             return;
         }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A memoized transition table of a model. States get ids as they are discovered, actions use the ids from
@@ -50,7 +51,8 @@ final class Transitions {
         if (known != null) {
             return known;
         }
-        meter.allocate(BYTES_PER_STATE + (dense ? 4L * actions.size() : 0));
+        int text = state instanceof Optional<?> value && value.orElse(null) instanceof String held ? held.length() : 0;
+        meter.allocate(BYTES_PER_STATE + text + (dense ? 4L * actions.size() : 0));
         states.add(state);
         return states.size() - 1;
     }

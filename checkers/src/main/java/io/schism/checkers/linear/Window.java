@@ -13,9 +13,12 @@ import java.util.Map;
 
 /**
  * One step of the incremental search on a key: from a {@link Frontier}, over the calls invoked before a <em>cut</em>,
- * to the frontier at that cut. The outcome of every such call must be known. {@link Search} looks no further ahead than
- * the outcomes of pending calls, so a series of windows finds the same configurations as one search, wherever the cuts
- * are.
+ * to the frontier at that cut. The outcome of every such call must be known. A series of windows finds the same
+ * configurations as one search, wherever the cuts are.
+ *
+ * <p>A {@link Lookahead} sees nothing beyond the cut, so near the cut it would have to keep every order. Such a window
+ * takes its frontier earlier, and overlaps the next one. It still goes on to the cut. That shows that the reads for
+ * which configurations were dropped are legal, so the next window can tell exactly where a violation is.
  */
 final class Window {
     /** The pending calls of the previous frontier, followed by the new calls. */
@@ -56,27 +59,39 @@ final class Window {
     /**
      * Searches the window.
      *
+     * @param resume the position at which to take the frontier, at most the cut
      * @param greedy whether to trade completeness for speed; see {@link ConfigurationLayout#covers}
      * @param keepUnused whether unused indeterminate calls stay in the frontier
      * @throws BudgetMeter.BudgetExceededException if the window needs too many configurations
      */
-    WindowResult search(boolean greedy, boolean keepUnused, Thresholds.Effort limit, BudgetMeter meter) {
+    WindowResult search(long resume, boolean greedy, boolean keepUnused, Thresholds.Effort limit, BudgetMeter meter) {
         Calls numbered = numbered(calls);
         BitSet remaining = new BitSet();
+        int pause = -1;
         int end = -1;
-        for (int call = 0; call < calls.size(); call++) {
-            if (calls.get(call).returned() >= cut) {
-                remaining.set(call);
-            } else {
-                end = Math.max(end, numbered.returned(call));
+        for (int number = 0; number < calls.size(); number++) {
+            Call call = calls.get(number);
+            if (call.returned() < resume) {
+                pause = Math.max(pause, numbered.returned(number));
+            } else if (call.invoked() < resume) {
+                remaining.set(number);
+            }
+            if (call.returned() < cut) {
+                end = Math.max(end, numbered.returned(number));
             }
         }
         Indeterminacy mode = greedy ? Indeterminacy.GREEDY : Indeterminacy.EXACT;
         Search search = new Search(numbered, start.configurations(), mode, meter);
-        SearchResult result = search.runUntil(end, limit.forCalls(calls.size()));
-        return result.isInvalid()
-                ? new Failed(calls.get(numbered.returnedAt(result.failing())))
-                : passed(remaining, search.configurations(remaining), keepUnused);
+        long effort = limit.forCalls(calls.size());
+        SearchResult result = search.runPartly(pause, end, effort);
+        if (!result.isInvalid()) {
+            Passed passed = passed(remaining, search.configurations(remaining), keepUnused);
+            result = search.runUntil(end, effort);
+            if (!result.isInvalid()) {
+                return passed;
+            }
+        }
+        return new Failed(calls.get(numbered.returnedAt(search.locate(result).failing())));
     }
 
     /**

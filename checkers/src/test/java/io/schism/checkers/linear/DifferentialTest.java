@@ -38,7 +38,7 @@ class DifferentialTest {
 
     static List<String> kinds() {
         List<String> kinds = new ArrayList<>(Models.names());
-        kinds.addAll(List.of("register of unique values", "growing set", "set without reads"));
+        kinds.addAll(List.of("register of unique values", "growing set", "set without reads", "appended text"));
         return kinds;
     }
 
@@ -46,6 +46,7 @@ class DifferentialTest {
         return switch (kind) {
             case "register of unique values" -> Models.named("cas-register");
             case "growing set", "set without reads" -> Models.named("set");
+            case "appended text" -> Models.named("kv");
             default -> Models.named(kind);
         };
     }

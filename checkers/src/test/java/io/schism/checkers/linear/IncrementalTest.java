@@ -237,7 +237,7 @@ class IncrementalTest {
         for (int i = 0; i < 100; i++) {
             script.call("k", "write", "v" + i, Type.OK);
         }
-        script.call("k", "append", "!", Type.OK).call("k", "read", "v99!", Type.OK);
+        script.call("k", "append", "!", Type.OK).call("k", "cas", List.of("v99!", "v"), Type.OK);
         Linearizable checker = Linearizable.of(Models.named("kv"));
 
         assertThat(script.feed(checker, BUDGET, script.archive()).finish().verdict())
@@ -258,7 +258,10 @@ class IncrementalTest {
         assertThat(unchecked(script, checker)).isEqualTo(Unchecked.NOTHING);
 
         script.call("k", "append", "!", Type.OK);
-        assertThat(unchecked(script, checker)).isEqualTo(new Unchecked(false, List.of(new Unchecked.Range(2, 204))));
+        assertThat(unchecked(script, checker)).isEqualTo(Unchecked.NOTHING);
+
+        script.call("k", "cas", List.of("v99!", "v"), Type.OK);
+        assertThat(unchecked(script, checker)).isEqualTo(new Unchecked(false, List.of(new Unchecked.Range(2, 206))));
 
         script.call("k", "unsupported", null, Type.OK);
         assertThat(unchecked(script, checker)).isEqualTo(Unchecked.ABANDONED);

@@ -59,6 +59,7 @@ public interface ReferenceModel {
             case "register" -> new ReferenceRegister(initial, false, false);
             case "cas-register" -> new ReferenceRegister(initial, true, false);
             case "kv" -> new ReferenceRegister(initial, true, true);
+            case "appended text" -> new ReferenceRegister(initial, false, true);
             case "versioned-register" ->
                 initial == null
                         ? new ReferenceVersionedRegister(0, null)

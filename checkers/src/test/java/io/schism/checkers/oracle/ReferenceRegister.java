@@ -48,6 +48,9 @@ public record ReferenceRegister(@Nullable Object value, boolean cas, boolean map
         if (choice < 4) {
             return request(map ? "get" : "read", null);
         }
+        if (map && !cas && choice > 5) {
+            return request("append", random.nextInt(8) == 0 ? "" : randomValue(random));
+        }
         if (choice < 7 || !cas) {
             return request(map ? "put" : "write", randomValue(random));
         }

@@ -1,19 +1,16 @@
 package io.schism.checkers.internal.model;
 
+import io.schism.checkers.internal.model.TransactionAction.Step;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,24 +36,22 @@ final class MultiRegister implements Model {
 
     @Override
     public Object initial(@Nullable Object value) {
-        Map<Object, Object> state = new HashMap<>();
+        RegisterValues state = RegisterValues.UNSET;
         if (value instanceof Map<?, ?> map) {
-            map.forEach((register, initialValue) -> put(state, register, initialValue));
-            return Map.copyOf(state);
-        }
-        if (value instanceof List<?> pairs) {
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                state = state.with(Objects.requireNonNull(entry.getKey(), "register"), entry.getValue());
+            }
+        } else if (value instanceof List<?> pairs) {
             for (Object each : pairs) {
                 if (!(each instanceof List<?> pair) || pair.size() != 2 || pair.get(0) == null) {
                     throw invalidInitialState(value);
                 }
-                put(state, pair.get(0), pair.get(1));
+                state = state.with(Objects.requireNonNull(pair.get(0)), pair.get(1));
             }
-            return Map.copyOf(state);
-        }
-        if (value != null) {
+        } else if (value != null) {
             throw invalidInitialState(value);
         }
-        return Map.of();
+        return state;
     }
 
     private static NotInModelException invalidInitialState(Object value) {
@@ -86,106 +81,20 @@ final class MultiRegister implements Model {
             switch (String.valueOf(step.get(0))) {
                 case "r", "read" -> {
                     if (!call.isUninformative(step.get(2))) {
-                        steps.add(new Step(false, register, Optional.ofNullable(step.get(2))));
+                        steps.add(new Step(false, register, step.get(2)));
                     }
                 }
-                case "w", "write" -> steps.add(new Step(true, register, Optional.ofNullable(step.get(2))));
+                case "w", "write" -> steps.add(new Step(true, register, step.get(2)));
                 default -> throw call.malformed(this, each, "[\"r\" or \"w\", register, value]");
             }
         }
-        return steps.isEmpty() ? null : new Transaction(List.copyOf(steps));
+        return steps.isEmpty() ? null : new TransactionAction(List.copyOf(steps));
     }
 
     @Override
     public Object toJson(Object state) {
         Map<String, @Nullable Object> json = new TreeMap<>();
-        ((Map<?, ?>) state).forEach((register, value) -> json.put(String.valueOf(register), value));
+        ((RegisterValues) state).forEach((register, value) -> json.put(String.valueOf(register), value));
         return json;
-    }
-
-    private static void put(Map<Object, Object> state, @Nullable Object register, @Nullable Object value) {
-        Object named = Objects.requireNonNull(register, "register");
-        if (value == null) {
-            state.remove(named);
-            return;
-        }
-        state.put(named, value);
-    }
-
-    /** One micro-operation. */
-    record Step(boolean writes, Object register, Optional<Object> value) {}
-
-    /** Applies all micro-operations atomically. */
-    record Transaction(List<Step> steps) implements Action {
-        @Override
-        public List<Object> after(Object state) {
-            @SuppressWarnings("unchecked") // initial() makes every state such a map
-            Map<Object, Object> before = (Map<Object, Object>) state;
-            Map<Object, Object> next = new HashMap<>(before);
-            for (Step step : steps) {
-                if (step.writes()) {
-                    put(next, step.register(), step.value().orElse(null));
-                    continue;
-                }
-                if (!Optional.ofNullable(next.get(step.register())).equals(step.value())) {
-                    return List.of();
-                }
-            }
-            return List.of(Map.copyOf(next));
-        }
-
-        @Override
-        public Action.Effect effect() {
-            return steps.stream().noneMatch(Step::writes) ? Action.Effect.READS : Action.Effect.CHANGES;
-        }
-
-        @Override
-        public boolean omissible() {
-            return true;
-        }
-
-        @Override
-        public List<Object> offers() {
-            return named(Step::writes, RegisterValue::new);
-        }
-
-        @Override
-        public List<Object> needs() {
-            return named(step -> !step.writes(), RegisterValue::new);
-        }
-
-        @Override
-        public boolean has(Object state, Object token) {
-            RegisterValue named = (RegisterValue) token;
-            return Optional.ofNullable(((Map<?, ?>) state).get(named.register()))
-                    .equals(named.value());
-        }
-
-        @Override
-        public boolean rulesOut(Object token) {
-            RegisterValue named = (RegisterValue) token;
-            boolean other = false;
-            for (Step step : steps) {
-                if (step.register().equals(named.register())) {
-                    other = !step.value().equals(named.value());
-                }
-            }
-            return other;
-        }
-
-        private List<Object> named(Predicate<Step> filter, BiFunction<Object, Optional<Object>, Object> name) {
-            return steps.stream()
-                    .filter(filter)
-                    .map(step -> name.apply(step.register(), step.value()))
-                    .toList();
-        }
-    }
-
-    /** A register and its value, as used in {@link Action#offers} and {@link Action#needs}. */
-    record RegisterValue(Object register, Optional<Object> value) {
-        @Override
-        public String toString() {
-            return register + " = " + value.orElse(null);
-        }
     }
 }

@@ -158,6 +158,9 @@ public sealed interface RegisterAction extends Action {
         @Override
         public List<Object> after(Object state) {
             Object value = ((Optional<?>) state).map(Object.class::cast).orElse("");
+            if (value instanceof Unobserved) {
+                return List.of(state);
+            }
             return value instanceof String before ? List.of(Optional.of(before + text)) : List.of();
         }
     }
