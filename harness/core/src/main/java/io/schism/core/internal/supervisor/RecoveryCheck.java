@@ -36,7 +36,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class RecoveryCheck {
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     private static final int LOG_LINES = 30;
 
     static final String NODE_NOT_READY = "node not ready";

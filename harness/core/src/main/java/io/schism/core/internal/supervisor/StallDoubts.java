@@ -2,6 +2,7 @@ package io.schism.core.internal.supervisor;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Lifecycle;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import java.time.Duration;
@@ -80,9 +81,19 @@ final class StallDoubts {
         long recently = System.nanoTime() - duration.plus(SLOW_START).toNanos();
         PeerComparison peers = new PeerComparison(environment.nodes(), run.observations(), duration, end);
         Set<Node> ready = supervisor.ready(environment.nodes(), RecoveryCheck.PROBE_TIMEOUT);
-        // This probe waits for longer than those that found the stall.
-        boolean onlySlow = signature.equals(RecoveryCheck.NODE_NOT_READY) && ready.containsAll(nodes);
-        return onlySlow
-                || peers.loadExplains(nodes, ready, node -> controls.processes().restartedAfter(node, recently));
+        return peers.loadExplains(nodes, ready, node -> controls.processes().restartedAfter(node, recently))
+                || (signature.equals(RecoveryCheck.NODE_NOT_READY) && recoverWithin(nodes, duration));
+    }
+
+    /**
+     * Gives nodes as long again as their stall has lasted. Load can hold up one node alone, because the proxy then
+     * takes long to relay what its leader has queued for it.
+     */
+    private boolean recoverWithin(List<Node> nodes, Duration duration) {
+        return Polling.until(
+                Boolean::booleanValue,
+                () -> supervisor.ready(nodes, RecoveryCheck.PROBE_TIMEOUT).containsAll(nodes),
+                RecoveryCheck.RETRY_INTERVAL,
+                duration);
     }
 }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Three simulated nodes that exit, hang and leave the cluster when a test says so. */
 class ScriptedCluster implements Environment, ProcessControl, NetworkControl, Database, ClusterView, MembershipControl {
@@ -32,6 +33,10 @@ class ScriptedCluster implements Environment, ProcessControl, NetworkControl, Da
     static final Node N2 = new Node("n2");
 
     final Set<Node> hung = ConcurrentHashMap.newKeySet();
+
+    /** The number of probes that {@link #N2} fails before it serves again. */
+    final AtomicInteger slowProbes = new AtomicInteger();
+
     final Set<Node> removed = ConcurrentHashMap.newKeySet();
     final Set<Node> unstartable = ConcurrentHashMap.newKeySet();
     final Set<Node> withRestartPolicy = ConcurrentHashMap.newKeySet();
@@ -98,7 +103,8 @@ class ScriptedCluster implements Environment, ProcessControl, NetworkControl, Da
     @Override
     public boolean ready(ClientContext context) {
         Node node = context.node();
-        return !dead.containsKey(node) && !hung.contains(node) && !removed.contains(node);
+        boolean slow = node.equals(N2) && slowProbes.getAndDecrement() > 0;
+        return !slow && !dead.containsKey(node) && !hung.contains(node) && !removed.contains(node);
     }
 
     @Override

@@ -447,6 +447,18 @@ class SupervisorTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0.1, INVALID", "0.9, UNKNOWN"})
+    void overloadExplainsTheStallOfOneNodeThatThenRecoversByItself(double pressure, Verdict verdict) {
+        recordLoad(pressure);
+        cluster.slowProbes.set(2);
+
+        var _ = new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun())
+                .stalled(List.of(N2), RecoveryCheck.NODE_NOT_READY, "n2 did not become ready", Duration.ofMinutes(1));
+
+        assertThat(result().verdict()).isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "n2, 11, 8, false, UNKNOWN",
         "n2, 11, 7, false, VALID",
