@@ -1,80 +1,132 @@
 package io.schism.checkers.linear;
 
 import io.schism.checkers.internal.model.CounterAction;
-import io.schism.checkers.linear.CounterSearch.Position;
+import io.schism.checkers.linear.CounterSearch.Witness;
 import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a counter with indeterminate adds. With arbitrary amounts that includes the subset-sum problem, so two
- * one-sided {@linkplain CounterSearch searches} take turns, and the general {@link Search} decides what they leave.
+ * Checks a counter. With arbitrary amounts that includes the subset-sum problem, so the monitor bounds the first failing
+ * completion from both sides, and the general {@link Search} decides what it leaves.
  *
- * <p>The first looks for a linearization. It applies no indeterminate add until it is stuck, and then searches the
- * latest calls again with {@linkplain IndeterminateAdds#whole whole adds}. If that fails, the second searches the same
- * calls with {@linkplain IndeterminateAdds#divisible divisible adds}, which allow more than the real ones, so its
- * failure is a violation. If it does not fail, both go back twice as far. For equal amounts, the two kinds of adds are
- * the same.
+ * <p>The upper bound starts at the first total that is {@linkplain CounterCalls#firstOutOfBounds out of bounds}. The
+ * lower bound is how far a {@linkplain CounterSearch#extend narrow search} has linearized the calls. Each time that it
+ * is stuck, it goes back twice as far and becomes twice as wide, and a {@linkplain CounterSearch#refute refutation} of
+ * the same calls tries to lower the upper bound. If all adds are equal, the bounds meet. Single use; not thread-safe.
  */
 final class CounterMonitor {
-    /** The number of events between two positions to which a search can go back. */
-    private static final int STRIDE = 32;
+    /** The number of completions between two witnesses to which the search can go back. */
+    private static final int STRIDE = 16;
 
-    private static final int ATTEMPTS = 7;
+    private static final int ATTEMPTS = 8;
+
+    /** The attempts that are spent on whether a known failure is the first. */
+    private static final int ATTEMPTS_TO_LOCATE = 6;
+
+    private static final int FIRST_WIDTH = 4;
+    private static final long FIRST_STEPS_TO_REFUTE = 1 << 19;
 
     /** A bound on the sum of all amounts that keeps totals and their differences from overflowing. */
     private static final double MAX_SUM = 0x1p60;
 
-    private CounterMonitor() {}
+    private final CounterCalls calls;
+    private final IndeterminateAdds adds;
+    private final BudgetMeter meter;
+
+    // Ranks: the history is linearizable before the completion of the first, and not with that of the second, if any.
+    private int verified;
+    private int failing;
+
+    private CounterMonitor(Calls calls, long initial, BudgetMeter meter) {
+        this.calls = new CounterCalls(calls, initial);
+        this.adds = new IndeterminateAdds(calls);
+        this.meter = meter;
+        this.failing = this.calls.firstOutOfBounds(adds, meter);
+    }
 
     /** Returns the result, or null if this algorithm does not apply and the general search must decide. */
     static @Nullable SearchResult check(Calls calls, Object initial, BudgetMeter meter) {
-        if (!(initial instanceof Long total)
-                || !calls.actions().stream().allMatch(CounterAction.class::isInstance)
-                || IntStream.range(0, calls.size()).allMatch(calls::ok)) {
+        if (!(initial instanceof Long total) || !calls.actions().stream().allMatch(CounterAction.class::isInstance)) {
             return null;
         }
         double sum = IntStream.range(0, calls.size())
                 .mapToDouble(call -> Math.abs((double) ((CounterAction) calls.actionOf(call)).amount()))
                 .sum();
-        return sum + Math.abs((double) total) < MAX_SUM ? search(calls, total, meter) : null;
+        return sum + Math.abs((double) total) < MAX_SUM ? new CounterMonitor(calls, total, meter).decide(calls) : null;
     }
 
-    private static @Nullable SearchResult search(Calls calls, long initial, BudgetMeter meter) {
-        IndeterminateAdds adds = new IndeterminateAdds(calls);
-        CounterSearch search = new CounterSearch(calls, meter);
-        Position start = Position.initial(initial, adds.whole());
-        List<Position> past = new ArrayList<>();
-        Position position = start;
-        while (position.event() < search.events()) {
-            past.add(position);
-            if (past.size() > 2 << ATTEMPTS) {
-                past.subList(0, 1 << ATTEMPTS).clear();
+    private @Nullable SearchResult decide(Calls original) {
+        try {
+            narrowBounds();
+        } catch (BudgetExceededException e) {
+            if (failing == calls.size) {
+                throw e;
             }
-            Position next = search.witness(position, Math.min(position.event() + STRIDE, search.events()), 0, 1);
-            if (next == null) {
-                return null;
-            }
-            Position stuck = next;
-            for (int attempt = 0; attempt < ATTEMPTS && !passed(next); attempt++) {
-                Position from = past.get(Math.max(0, past.size() - 1 - (1 << attempt)));
-                next = search.witness(from, stuck.event(), attempt + 1, 1 << attempt);
-                // A second attempt usually passes, and costs less than a refutation.
-                if (!passed(next) && attempt > 0 && search.refutes(from, stuck.event(), adds.divisible())) {
-                    return search.violation(stuck);
-                }
-            }
-            if (next == null || next.failed()) {
-                return search.refutes(start, stuck.event(), adds.divisible()) ? search.violation(stuck) : null;
-            }
-            position = next;
         }
-        return SearchResult.valid(calls.size());
+        if (failing == calls.size) {
+            return verified < failing ? null : SearchResult.valid(original.size());
+        }
+        return verified < failing
+                ? SearchResult.invalidBecauseOf(original, original.returnedAt(calls.returned[failing]))
+                : SearchResult.invalid(calls.returned[failing], List.of(), 0);
     }
 
-    private static boolean passed(@Nullable Position position) {
-        return position != null && !position.failed();
+    private void narrowBounds() {
+        List<Witness> past = new ArrayList<>(List.of(Witness.initial(calls, adds.whole())));
+        int attempt = 0;
+        int stuck = 0;
+        while (verified < failing) {
+            int goal = Math.min(past.getLast().reached() + STRIDE, failing);
+            Witness next =
+                    CounterSearch.extend(calls, past.getLast(), goal, failing, FIRST_WIDTH << attempt, attempt, meter);
+            verified = Math.max(verified, next.reached());
+            if (!next.configurations().isEmpty()) {
+                past.add(next);
+                if (past.size() > 2 << ATTEMPTS) {
+                    past.subList(0, 1 << ATTEMPTS).clear();
+                }
+                attempt = next.reached() > stuck + STRIDE ? 0 : attempt;
+                continue;
+            }
+            stuck = verified;
+            boolean last = attempt == (failing == calls.size ? ATTEMPTS : ATTEMPTS_TO_LOCATE);
+            int from = Math.max(0, stuck - (STRIDE << attempt));
+            // A wider search usually passes, and costs less than a refutation.
+            long steps = FIRST_STEPS_TO_REFUTE << attempt;
+            if (attempt > 2 && (refutes(from, steps) || (last && from > 0 && refutes(0, steps)))) {
+                attempt = 1;
+            } else if (last) {
+                return;
+            } else {
+                attempt++;
+            }
+            while (past.size() > 1 && past.getLast().reached() > from) {
+                past.removeLast();
+            }
+        }
+    }
+
+    /** Lowers the upper bound as far as the totals from a rank on allow, and returns whether they do. */
+    private boolean refutes(int from, long steps) {
+        int known = failing;
+        failing = CounterSearch.refute(
+                calls, adds.divisible(), from, Math.min(verified + STRIDE, failing), failing, steps, meter);
+        if (failing == known) {
+            return false;
+        }
+        for (int low = verified; low < failing; ) {
+            int end = (low + failing) / 2 + 1;
+            int found = CounterSearch.refute(calls, adds.divisible(), from, end, end, steps, meter);
+            if (found < end) {
+                failing = found;
+            } else {
+                low = end;
+            }
+        }
+        return true;
     }
 }

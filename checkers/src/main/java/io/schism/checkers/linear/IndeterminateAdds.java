@@ -21,18 +21,46 @@ final class IndeterminateAdds {
     private static final int STEPS_PER_WAY = 512;
 
     /** The indeterminate adds that have taken effect in one configuration. */
-    interface Spent {
-        /** Returns the number of jumps that they explain. */
-        int jumps();
+    abstract class Spent {
+        // The sums of the positive and of the negative amounts.
+        final long up;
+        final long down;
 
-        /** Returns a measure of how much is spent. Of two ways to the same total, the cheaper leaves more choice. */
-        long cost();
+        Spent(long up, long down) {
+            this.up = up;
+            this.down = down;
+        }
+
+        /** Returns how much is spent. After the same {@code ok} calls and at the same total, it orders both sums. */
+        final long cost() {
+            return up - down;
+        }
+
+        /** Returns a bound on the jumps by adds invoked before the given history index. */
+        final long highestJump(int before) {
+            return rise(before) - up;
+        }
+
+        final long lowestJump(int before) {
+            return fall(before) - down;
+        }
+
+        /** Returns whether this leaves as much choice as another way to the same total, or is likely to. */
+        final boolean isAsCheapAs(Spent other) {
+            return cost() < other.cost() || (cost() == other.cost() && adds() <= other.adds());
+        }
+
+        /** Returns the number of whole adds. */
+        abstract int adds();
+
+        /** Returns whether any unspent sum of at least this amount allows a jump by the amount. */
+        abstract boolean divides(long amount);
 
         /** Returns a hash of the adds, whatever their order. */
-        long hash();
+        abstract long hash();
 
-        /** Returns up to {@code ways} ways to spend a further sum on adds invoked before the given history index. */
-        List<Spent> jump(long sum, int before, int ways);
+        /** Returns up to {@code ways} ways to spend a sum within those bounds. */
+        abstract List<Spent> jump(long sum, int before, int ways);
     }
 
     // By add, in invocation order: its history index, the number of its amount, and the sums of the earlier positive
@@ -82,12 +110,24 @@ final class IndeterminateAdds {
 
     /** Returns nothing spent, where adds take effect as they are. Every jump is possible, but some are overlooked. */
     Spent whole() {
-        return new Whole(new int[amounts.size()], new int[0], 0, 0, 0);
+        return new Whole(new int[amounts.size()], new int[0], 0, 0, 0, 0);
     }
 
     /** Returns nothing spent, where adds take effect in parts. No jump is overlooked, but some are impossible. */
     Spent divisible() {
         return new Divisible(0, 0);
+    }
+
+    /** Returns the sum of the positive amounts that were invoked before the completion at the given history index. */
+    long rise(int before) {
+        moveTo(before);
+        return rise[arrived];
+    }
+
+    /** Returns the same sum of the negative amounts. */
+    long fall(int before) {
+        moveTo(before);
+        return fall[arrived];
     }
 
     /** Makes the adds that were invoked before the completion at the given history index available. */
@@ -100,76 +140,67 @@ final class IndeterminateAdds {
         }
     }
 
-    /** The sums of the positive and of the negative amounts spent. For one total, the cost orders both. */
-    private final class Divisible implements Spent {
-        private final long up;
-        private final long down;
-
+    private final class Divisible extends Spent {
         Divisible(long up, long down) {
-            this.up = up;
-            this.down = down;
+            super(up, down);
         }
 
         @Override
-        public int jumps() {
+        int adds() {
             return 0;
         }
 
         @Override
-        public long cost() {
-            return up - down;
+        boolean divides(long amount) {
+            return amount % unit == 0;
         }
 
         @Override
-        public long hash() {
+        long hash() {
             return up;
         }
 
         @Override
-        public List<Spent> jump(long sum, int before, int ways) {
-            moveTo(before);
-            return sum % unit == 0 && sum <= rise[arrived] - up && sum >= fall[arrived] - down
-                    ? List.of(new Divisible(up + Math.max(0, sum), down + Math.min(0, sum)))
-                    : List.of();
+        List<Spent> jump(long sum, int before, int ways) {
+            return divides(sum) ? List.of(new Divisible(up + Math.max(0, sum), down + Math.min(0, sum))) : List.of();
         }
     }
 
     /** The number of adds spent of each amount. Most instances are dropped before they need these counts. */
-    private final class Whole implements Spent {
+    private final class Whole extends Spent {
         private final int[] earlierCounts;
         private final int[] latestKinds;
-        private final int jumps;
-        private final long cost;
+        private final int adds;
         private final long hash;
         private @Nullable Remainder remainder;
 
-        Whole(int[] earlierCounts, int[] latestKinds, int jumps, long cost, long hash) {
+        Whole(int[] earlierCounts, int[] latestKinds, int adds, long up, long down, long hash) {
+            super(up, down);
             this.earlierCounts = earlierCounts;
             this.latestKinds = latestKinds;
-            this.jumps = jumps;
-            this.cost = cost;
+            this.adds = adds;
             this.hash = hash;
         }
 
         @Override
-        public int jumps() {
-            return jumps;
+        int adds() {
+            return adds;
         }
 
         @Override
-        public long cost() {
-            return cost;
+        boolean divides(long amount) {
+            return false;
         }
 
         @Override
-        public long hash() {
+        long hash() {
             return hash;
         }
 
         @Override
-        public List<Spent> jump(long sum, int before, int ways) {
+        List<Spent> jump(long sum, int before, int ways) {
             moveTo(before);
-            if (sum % unit != 0 || sum > rise[arrived] || sum < fall[arrived]) {
+            if (sum % unit != 0) {
                 return List.of();
             }
             if (remainder == null || remainder.arrivedAdds != arrived || remainder.ways != ways) {
@@ -234,16 +265,20 @@ final class IndeterminateAdds {
             return found.stream()
                     .sorted(Comparator.comparingInt(way -> way.length))
                     .limit(ways)
-                    .<Spent>map(way -> new Whole(
-                            spent,
-                            way,
-                            from.jumps + 1,
-                            from.cost + way.length,
-                            from.hash
-                                    + Arrays.stream(way)
-                                            .mapToLong(kind -> hashes[kind])
-                                            .sum()))
+                    .map(this::spend)
                     .toList();
+        }
+
+        private Spent spend(int[] way) {
+            long up = from.up;
+            long down = from.down;
+            long hash = from.hash;
+            for (int kind : way) {
+                up += Math.max(0, amounts.get(kind));
+                down += Math.min(0, amounts.get(kind));
+                hash += hashes[kind];
+            }
+            return new Whole(spent, way, from.adds + way.length, up, down, hash);
         }
 
         /** Completes the chosen adds with a sum of the first {@code size} amounts, the latest ones first. */

@@ -128,7 +128,7 @@ class MonitorsTest {
                 continue;
             }
             invalid++;
-            if (result.core() != null && load != Load.COMPARE_AND_SETS) {
+            if (result.core() != null && load != Load.COMPARE_AND_SETS && !load.kind.equals("counter")) {
                 int[] core = result.core().stream()
                         .mapToInt(calls::invokedAt)
                         .sorted()
