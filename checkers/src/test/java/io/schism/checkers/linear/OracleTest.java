@@ -48,6 +48,7 @@ class OracleTest {
         List<String> kinds = new ArrayList<>(Models.names());
         kinds.addAll(OracleCase.TRANSACTIONAL);
         kinds.add(OracleCase.SEQUENTIAL);
+        kinds.add(OracleCase.SCARCE_TIMEOUTS);
         return kinds;
     }
 
@@ -74,7 +75,11 @@ class OracleTest {
             OracleCase drawn = OracleCase.draw(kind, random);
             try {
                 boolean holds = drawn.holds();
-                assertAgrees(drawn, holds, random);
+                // A greedy search errs only on valid histories, and starts only within a narrow range of efforts.
+                int checks = holds && kind.equals(OracleCase.SCARCE_TIMEOUTS) ? 16 : 1;
+                for (int check = 0; check < checks; check++) {
+                    assertAgrees(drawn, holds, random);
+                }
                 valid += holds ? 1 : 0;
                 invalid += holds ? 0 : 1;
             } catch (TooManyOrdersException _) {
@@ -128,7 +133,7 @@ class OracleTest {
         return new Thresholds(
                 random.nextInt(3) == 0 ? Integer.MAX_VALUE : 1 + random.nextInt(2 * windowCalls),
                 windowCalls,
-                new Effort(1L << random.nextInt(12), 0),
+                new Effort(1 + random.nextLong(16L << random.nextInt(8)), 0),
                 new Effort(1L << random.nextInt(8), 0));
     }
 

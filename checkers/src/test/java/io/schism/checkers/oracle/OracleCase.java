@@ -1,8 +1,11 @@
 package io.schism.checkers.oracle;
 
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.oracle.RandomHistories.Faults;
 import io.schism.checkers.oracle.RandomHistories.Habits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +17,20 @@ import org.jspecify.annotations.Nullable;
  * @param sequential whether the guarantee is sequential consistency rather than linearizability
  */
 public record OracleCase(String model, @Nullable Object initial, boolean sequential, History history) {
-    /** The kind of case that checks a register for sequential consistency. Every other kind is the name of a model. */
+    /** The kind of case that checks a register for sequential consistency. Most kinds are the name of a model. */
     public static final String SEQUENTIAL = "sequential";
+
+    /** The kind of case in which it matters which of the calls that timed out explains which read. */
+    public static final String SCARCE_TIMEOUTS = "scarce timeouts";
 
     /** The models of transactions that need unique values. On one object, strict serializability is linearizability. */
     public static final List<String> TRANSACTIONAL = List.of("rw-register", "list-append");
 
     /** Draws a case. Its number of keys, values, clients and timeouts varies, and so do the clients' habits. */
     public static OracleCase draw(String kind, Random random) {
+        if (kind.equals(SCARCE_TIMEOUTS)) {
+            return drawScarceTimeouts(random);
+        }
         boolean sequential = kind.equals(SEQUENTIAL);
         boolean transactional = TRANSACTIONAL.contains(kind);
         String model = !sequential ? kind : random.nextBoolean() ? "register" : "cas-register";
@@ -47,6 +56,48 @@ public record OracleCase(String model, @Nullable Object initial, boolean sequent
                 calls);
         return new OracleCase(
                 model, initial, sequential, AlteredResponses.of(model, correct, random.nextInt(14), random));
+    }
+
+    /**
+     * Lets a few updates of a register time out, and one client go on until reads have needed most of them. A search
+     * that spends the wrong one first fails on a valid history, which other cases almost never provoke.
+     */
+    private static OracleCase drawScarceTimeouts(Random random) {
+        List<Operation> operations = new ArrayList<>();
+        List<Operation> unspent = new ArrayList<>();
+        int values = 2 + random.nextInt(2);
+        ReferenceModel state = ReferenceModel.named("cas-register", 0L);
+        for (int process = 3 + random.nextInt(5); process > 0; process--) {
+            long value = random.nextLong(values);
+            unspent.add(
+                    random.nextBoolean()
+                            ? add(operations, process, Type.INFO, "write", value)
+                            : add(operations, process, Type.INFO, "cas", List.of(random.nextLong(values), value)));
+        }
+        for (int step = 8 + random.nextInt(10); step > 0 && !unspent.isEmpty(); step--) {
+            Operation update = random.nextInt(3) == 0
+                    ? add(operations, 0, Type.OK, "write", random.nextLong(values))
+                    : unspent.get(random.nextInt(unspent.size()));
+            ReferenceModel.Transition effect = state.execute(update.f(), 0, update.value());
+            if (effect != null && !effect.next().equals(state)) {
+                state = effect.next();
+                if (unspent.remove(update)) {
+                    add(operations, 0, Type.OK, "read", ((ReferenceRegister) state).value());
+                }
+            }
+        }
+        History history = AlteredResponses.of("cas-register", History.of(operations), random.nextInt(14), random);
+        return new OracleCase("cas-register", 0L, false, history);
+    }
+
+    /** Adds a call that overlaps no other, and returns its invocation. */
+    private static Operation add(
+            List<Operation> operations, int process, Type outcome, String f, @Nullable Object value) {
+        Operation invocation = new Operation(
+                operations.size(), -1, process, Type.INVOKE, f, null, f.equals("read") ? null : value, null);
+        operations.add(invocation);
+        operations.add(new Operation(operations.size(), -1, process, outcome, f, null, value, null));
+        return invocation;
     }
 
     private static @Nullable Object initial(String model, Random random) {
