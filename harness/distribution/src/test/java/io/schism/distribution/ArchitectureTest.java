@@ -19,7 +19,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -96,14 +100,13 @@ class ArchitectureTest {
                         "io.schism.api..",
                         "io.schism.statemachine..")
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
+                .dependOnClassesThat(inPackages(
                         "com.github.dockerjava..",
                         "org.testcontainers..",
                         "org.apache.ratis..",
                         "shaded.schism.io.etcd..",
                         "shaded.schism.io.grpc..",
-                        "picocli..")),
+                        "picocli.."))),
         // The user's project provides these libraries, and may have none of them.
         ONLY_THE_ANNOTATIONS_NEED_JUNIT(() -> onlyIn(List.of("io.schism.junit.."), "org.junit..", "org.opentest4j..")),
         ONLY_DOCKER_NEEDS_TESTCONTAINERS(
@@ -182,8 +185,7 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackages(COMMAND_LINE)
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(COMMAND_LINE)),
+                .dependOnClassesThat(inPackages(COMMAND_LINE))),
         THE_SIMULATION_CAN_BE_USED_ALONE(() -> noClasses()
                 .that()
                 .resideInAPackage("io.schism.simulation..")
@@ -215,7 +217,7 @@ class ArchitectureTest {
                         "makes a Result",
                         call -> call.getTargetOwner().getName().equals("io.schism.results.spi.result.Result")))),
         PACKAGES_HAVE_NO_CYCLES(
-                () -> slices().matching("io.schism.(**)").should().beFreeOfCycles()),
+                () -> slices().assignedFrom(new SlicePerPackage()).should().beFreeOfCycles()),
         OPTIONAL_CAPABILITIES_ARE_INTERFACES(() -> noMethods()
                 .that()
                 .areDeclaredInClassesThat()
@@ -248,10 +250,35 @@ class ArchitectureTest {
     /** Matches calls and method references by their class and method name, joined with a dot. */
     private static DescribedPredicate<JavaAccess<?>> calls(String regex) {
         Pattern pattern = Pattern.compile(regex);
+        Map<String, Boolean> matches = new HashMap<>();
         return DescribedPredicate.describe(
                 "the target matches " + regex,
-                access -> pattern.matcher(access.getTargetOwner().getName() + "." + access.getName())
-                        .matches());
+                access -> matches.computeIfAbsent(
+                        access.getTargetOwner().getName() + "." + access.getName(),
+                        target -> pattern.matcher(target).matches()));
+    }
+
+    /** Matches each package once, instead of once for every dependency on it. */
+    private static DescribedPredicate<JavaClass> inPackages(String... packages) {
+        DescribedPredicate<JavaClass> resides = JavaClass.Predicates.resideInAnyPackage(packages);
+        Map<String, Boolean> matches = new HashMap<>();
+        return DescribedPredicate.describe(
+                resides.getDescription(),
+                type -> matches.computeIfAbsent(type.getPackageName(), _ -> resides.test(type)));
+    }
+
+    /** Does the same as {@code matching("io.schism.(**)")}, which compiles its pattern for every dependency. */
+    private static final class SlicePerPackage implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            String name = type.getPackageName();
+            return name.startsWith("io.schism.") ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "the packages of io.schism";
+        }
     }
 
     private static DescribedPredicate<JavaClass> storedRecords() {
@@ -264,8 +291,7 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackages(packages.toArray(String[]::new))
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(libraries);
+                .dependOnClassesThat(inPackages(libraries));
     }
 
     private static DescribedPredicate<JavaClass> named(String name) {

@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncidentFaults implements FaultSource {
     /** The load before each incident and after the last, so that each has new writes to lose. */
-    private static final Duration LOAD = Duration.ofSeconds(3);
+    static final Duration LOAD = Duration.ofSeconds(3);
 
     /** How long a member stays down, unless the others have to elect a leader meanwhile. */
     private static final Duration DOWNTIME = Duration.ofMillis(500);
 
     private final FaultCatalog catalog;
     private final List<OrdinaryIncident> incidents;
+    private final Duration load;
     private @Nullable Controls controls;
     private List<Step> steps = List.of();
 
@@ -63,7 +64,8 @@ final class IncidentFaults implements FaultSource {
         }
     }
 
-    IncidentFaults(FaultCatalog catalog, List<OrdinaryIncident> incidents) {
+    IncidentFaults(FaultCatalog catalog, List<OrdinaryIncident> incidents, Duration load) {
+        this.load = load;
         this.catalog = catalog;
         this.incidents = List.copyOf(incidents);
     }
@@ -136,7 +138,7 @@ final class IncidentFaults implements FaultSource {
         OrdinaryIncident previous = null;
         for (Step step : steps) {
             if (step.unsupportedReason.isEmpty()) {
-                Duration due = nemesis.now().plus(step.incident == previous ? Duration.ZERO : LOAD);
+                Duration due = nemesis.now().plus(step.incident == previous ? Duration.ZERO : load);
                 previous = step.incident;
                 nemesis.execute(step.fault.delayedBy(Duration.ofMillis(due.toMillis())))
                         .ifPresent(run -> nemesis.awaitUnlessStopped(run::ended));
@@ -146,7 +148,7 @@ final class IncidentFaults implements FaultSource {
             }
             completed = step.fault.id();
         }
-        var _ = nemesis.stoppedBefore(nemesis.now().plus(LOAD));
+        var _ = nemesis.stoppedBefore(nemesis.now().plus(load));
     }
 
     /** Waits until every member is healthy and a new write has succeeded, and returns whether that has happened. */

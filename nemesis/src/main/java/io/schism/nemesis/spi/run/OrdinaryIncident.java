@@ -3,6 +3,7 @@ package io.schism.nemesis.spi.run;
 import io.schism.checkers.history.Effect;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -60,11 +61,16 @@ public enum OrdinaryIncident {
 
     /** Returns the faults of the built-in {@link #plan} with a name; empty for any other plan. */
     public static Optional<FaultSource> source(String plan, FaultCatalog catalog) {
+        return source(plan, catalog, IncidentFaults.LOAD);
+    }
+
+    /** Returns the faults of a plan, with the given time under load before each incident and after the last. */
+    static Optional<FaultSource> source(String plan, FaultCatalog catalog, Duration load) {
         List<OrdinaryIncident> named = Stream.of(values())
                 .filter(each -> List.of(plan.split("-")).contains(each.id))
                 .toList();
         return !named.isEmpty() && plan(named).equals(plan)
-                ? Optional.of(new IncidentFaults(catalog, named))
+                ? Optional.of(new IncidentFaults(catalog, named, load))
                 : Optional.empty();
     }
 

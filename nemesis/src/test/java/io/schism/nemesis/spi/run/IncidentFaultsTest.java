@@ -18,9 +18,12 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Execution(ExecutionMode.CONCURRENT)
 class IncidentFaultsTest {
     private final FaultCatalog catalog = FaultCatalog.standard();
     private final List<FaultEvent> events = new CopyOnWriteArrayList<>();
@@ -104,7 +107,8 @@ class IncidentFaultsTest {
                 return Duration.ofSeconds(3);
             }
         });
-        FaultSource source = OrdinaryIncident.source(plan, catalog).orElseThrow();
+        FaultSource source =
+                OrdinaryIncident.source(plan, catalog, Duration.ofMillis(50)).orElseThrow();
         source.prepare(new FaultSource.Context(
                 controls, Duration.ofHours(1), Duration.ZERO, 1, Path.of("unused"), _ -> {}, _ -> {}));
         long start = System.nanoTime();

@@ -150,7 +150,8 @@ class OpeningPropertyTest {
         String html = Report.html(record(run.checks()), Results.of(run), "r");
 
         assertThat(banner(html)).contains("VALID without disk faults", "disk faults (no FUSE)", "href=\"#scope\"");
-        assertThat(html).containsSubsequence("id=\"scope\"", "ruled out by this machine: no FUSE", "<td>kill</td>");
+        // AssertJ's containsSubsequence takes quadratic time in the length of the page.
+        assertThat(html).containsPattern("(?s)id=\"scope\".*?ruled out by this machine: no FUSE.*?<td>kill</td>");
     }
 
     /** Returns what a reader sees in each output, from the verdict on. */

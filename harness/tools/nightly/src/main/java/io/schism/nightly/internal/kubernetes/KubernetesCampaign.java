@@ -83,7 +83,7 @@ public final class KubernetesCampaign {
                         shards,
                         number,
                         options.startTimeout(),
-                        () -> new ShardClient(shards, number, command, keep, progress),
+                        () -> new ShardClient(shards, number, command, keep, ShardClient.POLL_PERIOD, progress),
                         progress))
                 .toList();
     }

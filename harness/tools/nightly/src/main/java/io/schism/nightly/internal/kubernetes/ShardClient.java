@@ -33,7 +33,8 @@ import java.util.function.Consumer;
  * pod, from where its previous pod left off, and copies its results. Use it for one connection at a time.
  */
 final class ShardClient {
-    private static final Duration POLL_PERIOD = Duration.ofSeconds(1);
+    static final Duration POLL_PERIOD = Duration.ofSeconds(1);
+
     private static final int MAX_MEGABYTES = 999_999;
     private static final int USAGE_ERROR = 64;
     private static final int HARNESS_ERROR = 70;
@@ -46,6 +47,7 @@ final class ShardClient {
     private final int number;
     private final PortableCommand command;
     private final long keep;
+    private final Duration pollPeriod;
     private final TransferQuota quota;
     private final Consumer<String> progress;
     private final Set<String> sentSchedules = new HashSet<>();
@@ -59,7 +61,14 @@ final class ShardClient {
      *
      * @param keep the disk quota of all shards together, in bytes
      */
-    ShardClient(RemoteShards shards, int number, PortableCommand command, long keep, Consumer<String> progress) {
+    ShardClient(
+            RemoteShards shards,
+            int number,
+            PortableCommand command,
+            long keep,
+            Duration pollPeriod,
+            Consumer<String> progress) {
+        this.pollPeriod = pollPeriod;
         this.shards = shards;
         this.number = number;
         this.command = command;
@@ -105,7 +114,7 @@ final class ShardClient {
         }
         Message state = poll(wire);
         while (state.kind() == Kind.RUNNING) {
-            if (!(stays || shards.finished(number)) || !Polling.sleep(POLL_PERIOD)) {
+            if (!(stays || shards.finished(number)) || !Polling.sleep(pollPeriod)) {
                 return;
             }
             state = poll(wire);

@@ -32,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
 class ShardClientTest {
+    private static final Duration POLL_PERIOD = Duration.ofMillis(50);
+
     private static final String PROBE = """
             echo 'skipped docker: no engine'
             build='{"description": "", "version": "", "sha256": ""}'
@@ -163,7 +166,7 @@ class ShardClientTest {
     @Test
     void laterTurnBringsOnlyWhatIsNew() throws Exception {
         Path pod = Files.createDirectories(directory.resolve("pod"));
-        ShardClient client = new ShardClient(shards, 1, new PortableCommand(), Long.MAX_VALUE, lines::add);
+        ShardClient client = new ShardClient(shards, 1, new PortableCommand(), Long.MAX_VALUE, POLL_PERIOD, lines::add);
         connect(pod, client, false);
         record(pod, 1, 1);
         connect(pod, client, false);
@@ -324,7 +327,7 @@ class ShardClientTest {
         Files.writeString(pod.resolve("output.log"), "output of " + name + "\nincomplete");
         connect(
                 pod,
-                new ShardClient(shards, shard, new PortableCommand(), Long.MAX_VALUE, line -> {
+                new ShardClient(shards, shard, new PortableCommand(), Long.MAX_VALUE, POLL_PERIOD, line -> {
                     lines.add(line);
                     if (line.endsWith("output of " + name)) {
                         play(pod, shard, finishes, runs);

@@ -84,7 +84,7 @@ class SurveyTest {
         assertThat(overview.risks().get(1).needs())
                 .isEqualTo("Needs an election, lost or delayed messages; seen only in lock-step.");
         assertThat(report().html())
-                .containsSubsequence("Seen only with other settings: 1", "No harm to a client seen: 1");
+                .containsPattern("(?s)Seen only with other settings: 1.*?No harm to a client seen: 1");
         assertThat(overview.lesser().get(0).rows())
                 .extracting(Row::action)
                 .containsExactly("Shrinking could not remove segment=64B.");
@@ -197,7 +197,7 @@ class SurveyTest {
 
         assertThat(List.of(report.html(), CampaignExports.markdown(report), String.join("\n", report.consoleLines())))
                 .allSatisfy(text -> assertThat(text)
-                        .containsSubsequence("This is the first night on etcd", "Stale read", "Upgrade to 3.7.9"));
+                        .containsPattern("(?s)This is the first night on etcd.*?Stale read.*?Upgrade to 3\\.7\\.9"));
         assertThat(report.html()).doesNotContain("<b>bug</b>").contains("./runs/explore/1/old.schedule");
     }
 
