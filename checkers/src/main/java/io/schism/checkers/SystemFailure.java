@@ -1,6 +1,5 @@
 package io.schism.checkers;
 
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,9 +64,13 @@ public enum SystemFailure {
 
     /** Returns the kind of failure that an anomaly id denotes, or empty for a consistency anomaly. */
     static Optional<SystemFailure> of(String anomaly) {
-        return Arrays.stream(values())
-                .filter(kind -> anomaly.equals(kind.id) || anomaly.startsWith(kind.id + " ("))
-                .findFirst();
+        for (SystemFailure kind : values()) {
+            if (anomaly.equals(kind.id)
+                    || (anomaly.startsWith(kind.id) && anomaly.startsWith(" (", kind.id.length()))) {
+                return Optional.of(kind);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the anomaly id, such as {@code crash}. */

@@ -1,5 +1,6 @@
 package io.schism.base.spi.secret;
 
+import io.schism.base.spi.cache.BoundedCache;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +21,9 @@ final class SecretRule {
 
     /** Names that end like a secret: etcd's name of a cluster, and the tokens that locks hand out. */
     private static final Pattern SECRET_NAME = Pattern.compile("(?!.*(?:cluster|fencing).?token$).*" + NAME);
+
+    /** Whether a name matches {@link #SECRET_NAME}. Every test asks about all variables and settings again. */
+    private static final BoundedCache<String, Boolean> SECRET_NAMES = new BoundedCache<>();
 
     /** Values that select a mechanism, as in {@code auth=on} or etcd's {@code --auth-token=jwt,ttl=5m}. */
     private static final Pattern MODE = Pattern.compile(
@@ -72,12 +76,16 @@ final class SecretRule {
         if (marked.contains(name)) {
             return !value.isEmpty();
         }
-        String words = name.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
-        return SECRET_NAME.matcher(words).matches()
+        return SECRET_NAMES.computeIfAbsent(
+                        name, any -> SECRET_NAME.matcher(words(any)).matches())
                 && !MODE.matcher(value).matches()
-                && !(words.endsWith("auth")
+                && !(words(name).endsWith("auth")
                         && MECHANISM_OR_ADDRESS.matcher(value).matches())
                 && !isPath(value);
+    }
+
+    private static String words(String name) {
+        return name.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
     }
 
     private static boolean isPath(String value) {

@@ -313,6 +313,9 @@ public final class Secrets {
     /** Returns what else a name from {@link #anonymize} may stand for, given the secrets and programs of this process. */
     public static List<String> originals(String anonymous) {
         String spelledOut = ARGUMENTS.spelledOut(anonymous);
+        if (!spelledOut.contains(ANONYMOUS)) {
+            return spelledOut.equals(anonymous) ? List.of() : List.of(spelledOut);
+        }
         String[] parts = spelledOut.split(Pattern.quote(ANONYMOUS), -1);
         Set<String> values = new TreeSet<>(values().values());
         Stream<String> names = Stream.of(parts[0]);

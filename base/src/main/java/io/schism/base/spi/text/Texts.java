@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 /** Makes text fit a line: shortens it, wraps it, and removes what would act on a terminal. Stateless. */
 public final class Texts {
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}\\x{FFFE}\\x{FFFF}]");
+    private static final Pattern WHITE_SPACE = Pattern.compile("\\s+");
     private static final Pattern TERMINAL_CODE = Pattern.compile("\\e\\[[0-?]*+[ -/]*+[@-~]");
 
     /** Longer than any line of Schism's own, such as a list of all faults. */
@@ -49,7 +50,13 @@ public final class Texts {
      * writer would fail, or write the same {@code ?} for different texts.
      */
     public static String encodable(String text) {
-        return escape(text, character -> false);
+        // Whole pages pass through here, and almost none has a surrogate.
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return escape(text, character -> false);
+            }
+        }
+        return text;
     }
 
     /** Like {@link #encodable}, but also escapes the selected chars. */
@@ -112,12 +119,21 @@ public final class Texts {
 
     /** Collapses white space, {@linkplain #markControls marks} the other control characters, and {@link #abridge}s. */
     public static String oneLine(String text) {
-        return markControls(abridge(text.replaceAll("\\s+", " ")));
+        return markControls(abridge(WHITE_SPACE.matcher(text).replaceAll(" ")));
     }
 
     /** Replaces each control or format character with a mark. Line separators and whatever XML forbids count as such. */
     public static String replaceControls(String text, char mark) {
-        return CONTROL.matcher(text).replaceAll("\\" + mark);
+        return isPrintableAscii(text) ? text : CONTROL.matcher(text).replaceAll("\\" + mark);
+    }
+
+    private static boolean isPrintableAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Removes a terminal's control sequences, such as those that set a color or erase a line. */

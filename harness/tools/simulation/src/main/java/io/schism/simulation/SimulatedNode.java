@@ -376,11 +376,18 @@ abstract class SimulatedNode {
         }
         long index = ack.lastIndex();
         matchIndex[ack.from()] = Math.max(matchIndex[ack.from()], index);
-        if (index > commitIndex
-                && 1 + Arrays.stream(matchIndex).filter(i -> i >= index).count() >= model.majority()) {
+        if (index > commitIndex && 1 + followersAt(index) >= model.majority()) {
             commitIndex = index;
             commit();
         }
+    }
+
+    private int followersAt(long index) {
+        int followers = 0;
+        for (long matched : matchIndex) {
+            followers += matched >= index ? 1 : 0;
+        }
+        return followers;
     }
 
     /** Handles a commit. As in etcd and Ratis, client writes start once the first entry of the term is committed. */

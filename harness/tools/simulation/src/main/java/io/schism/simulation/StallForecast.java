@@ -8,7 +8,6 @@ import io.schism.simulation.StallTimeline.Undated;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -145,10 +144,11 @@ public record StallForecast(Estimate elections, Estimate unavailableSeconds) {
             List<Undated> undated, StallTimeline timeline, double span, SplittableRandom random) {
         List<Stall> all = new ArrayList<>(timeline.dated());
         for (Undated each : undated) {
-            List<List<Integer>> groups = timeline.together()
-                    ? List.of(each.nodes())
-                    : each.nodes().stream().map(List::of).toList();
-            for (List<Integer> group : groups) {
+            int groups = timeline.together() ? 1 : each.nodes().size();
+            for (int i = 0; i < groups; i++) {
+                List<Integer> group = timeline.together()
+                        ? each.nodes()
+                        : List.of(each.nodes().get(i));
                 for (double start = gap(each, random); start < span; start += gap(each, random)) {
                     double length = each.length(random);
                     for (int node : group) {
@@ -157,7 +157,7 @@ public record StallForecast(Estimate elections, Estimate unavailableSeconds) {
                 }
             }
         }
-        all.sort(Comparator.comparingDouble(Stall::start));
+        all.sort((one, other) -> Double.compare(one.start(), other.start()));
         return all;
     }
 

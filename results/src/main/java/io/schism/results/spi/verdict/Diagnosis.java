@@ -9,6 +9,7 @@ import io.schism.results.spi.spec.Needs;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * What a survey says about the cause of a failure. Immutable.
@@ -22,6 +23,9 @@ import java.util.TreeMap;
  */
 public record Diagnosis(String cause, String title, String advice, Anomaly leadsTo, Needs needs, boolean documented) {
     private static final int MAX_DETAIL = 60;
+    private static final Pattern OUTER_ERRORS = Pattern.compile(".*caused by ");
+    private static final Pattern PACKAGE = Pattern.compile("\\b(?:[a-z]\\w*\\.)+(?=[A-Z])");
+    private static final Pattern EMPTY_END = Pattern.compile("[\\s:]*_?$");
 
     /** Creates the diagnosis of a bug. */
     public Diagnosis(String cause, String title, String advice, Anomaly leadsTo, Needs needs) {
@@ -83,11 +87,11 @@ public record Diagnosis(String cause, String title, String advice, Anomaly leads
 
     /** Returns the innermost error, without the names of packages. */
     private static String detail(SystemFailure.Signature signature) {
-        String error = signature
-                .error()
-                .replaceFirst(".*caused by ", "")
-                .replaceAll("\\b(?:[a-z]\\w*\\.)+(?=[A-Z])", "")
-                .replaceFirst("[\\s:]*_?$", "");
+        String error = signature.error();
+        if (error.contains("caused by ")) {
+            error = OUTER_ERRORS.matcher(error).replaceFirst("");
+        }
+        error = EMPTY_END.matcher(PACKAGE.matcher(error).replaceAll("")).replaceFirst("");
         return " (" + Texts.fit(error, MAX_DETAIL) + ")";
     }
 }

@@ -5,11 +5,19 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.util.List;
 import java.util.Optional;
 
 /** Detects heap exhaustion in the harness and describes it for the user. Thread-safe. */
 public final class Heap {
     private static final long MEGABYTE = 1 << 20;
+
+    /** The old generation: eden and survivor spaces do not support usage thresholds. Listing the pools is slow. */
+    private static final class OldPools {
+        static final List<MemoryPoolMXBean> ALL = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+                .toList();
+    }
 
     private Heap() {}
 
@@ -44,13 +52,10 @@ public final class Heap {
     }
 
     private static boolean nearlyFullAfterLastCollection() {
-        for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-            // Eden and survivor spaces do not support usage thresholds.
-            if (pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported()) {
-                MemoryUsage usage = pool.getCollectionUsage();
-                if (usage != null && usage.getMax() > 0 && usage.getUsed() > usage.getMax() / 3 * 2) {
-                    return true;
-                }
+        for (MemoryPoolMXBean pool : OldPools.ALL) {
+            MemoryUsage usage = pool.getCollectionUsage();
+            if (usage != null && usage.getMax() > 0 && usage.getUsed() > usage.getMax() / 3 * 2) {
+                return true;
             }
         }
         return false;

@@ -3,6 +3,7 @@ package io.schism.core.spi.verdict;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
+import io.schism.base.spi.cache.BoundedCache;
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.Anomaly;
@@ -30,6 +31,10 @@ public final class Fingerprint {
     private static final int DIGITS = 8;
     private static final Pattern PATCH_VERSION = Pattern.compile("^(\\S+ \\d+\\.\\d+)\\.\\d[^\\s,]*");
     private static final Pattern NODE_COUNT = Pattern.compile(", \\d+ nodes?$");
+
+    // A campaign decides all of its runs again whenever a trial adds evidence.
+    private static final BoundedCache<String, String> IDS = new BoundedCache<>();
+    private static final BoundedCache<String, String> COVERED_TARGETS = new BoundedCache<>();
 
     private Fingerprint() {}
 
@@ -124,7 +129,7 @@ public final class Fingerprint {
         if (!failure.bug().isEmpty()) {
             return failure.bug();
         }
-        return Sha256.ofText(describe(target, failure), DIGITS);
+        return IDS.computeIfAbsent(describe(target, failure), description -> Sha256.ofText(description, DIGITS));
     }
 
     /** Returns what a fingerprint covers, such as {@code durability on ratis 3.3, local}. */
@@ -133,7 +138,8 @@ public final class Fingerprint {
             return failure.anomaly().id();
         }
         return guarantee(failure) + cause(failure) + " on "
-                + NODE_COUNT.matcher(series(target)).replaceFirst("");
+                + COVERED_TARGETS.computeIfAbsent(
+                        target, name -> NODE_COUNT.matcher(series(name)).replaceFirst(""));
     }
 
     /** Returns the name of a target, such as {@code ratis 3.3.0 read=stale, local}. */

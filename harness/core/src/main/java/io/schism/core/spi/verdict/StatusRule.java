@@ -1,10 +1,10 @@
 package io.schism.core.spi.verdict;
 
+import io.schism.base.spi.cache.BoundedCache;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.verdict.Trials;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
 import shaded.schism.org.apache.commons.statistics.distribution.HypergeometricDistribution;
 
 /**
@@ -35,10 +35,10 @@ public final class StatusRule {
     /** Up to this p-value, the tested build fails suspiciously often, and more trials are needed. */
     private static final double SUSPICIOUS = 0.25;
 
-    private static final int MAX_REMEMBERED = 10_000;
-
     /** The tests take time in proportion to the trials, and all runs of a campaign ask about the same sums. */
-    private static final Map<ReferenceEvidence.Sampled, Status> REMEMBERED = new ConcurrentHashMap<>();
+    private static final BoundedCache<ReferenceEvidence.Sampled, Status> STATUSES = new BoundedCache<>();
+
+    private static final BoundedCache<List<Trials>, Double> P_VALUES = new BoundedCache<>();
 
     private StatusRule() {}
 
@@ -83,14 +83,12 @@ public final class StatusRule {
 
     /** Returns the probability that equal builds differ by as much as in these trials, at a single look. */
     public static double pValue(ReferenceEvidence.Sampled trials) {
-        return fisher(trials.build(), trials.reference());
+        return P_VALUES.computeIfAbsent(
+                List.of(trials.build(), trials.reference()), both -> fisher(both.getFirst(), both.getLast()));
     }
 
     private static Status remembered(ReferenceEvidence.Sampled trials) {
-        if (REMEMBERED.size() > MAX_REMEMBERED) {
-            REMEMBERED.clear();
-        }
-        return REMEMBERED.computeIfAbsent(trials, StatusRule::compareRates);
+        return STATUSES.computeIfAbsent(trials, StatusRule::compareRates);
     }
 
     private static Status compareRates(ReferenceEvidence.Sampled trials) {

@@ -1,6 +1,7 @@
 package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.cache.BoundedCache;
 import io.schism.checkers.UsageException;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;
@@ -37,9 +38,9 @@ public record Forecast(
     private static final int PAUSES = 200;
 
     /** A forecast is small and takes thousands of trials, so all searches of a process share it. */
-    private static final SimulationCache<Inputs, Forecast> CACHE = new SimulationCache<>();
+    private static final BoundedCache<Inputs, Forecast> CACHE = new BoundedCache<>();
 
-    private static final SimulationCache<Loss, AfterLoss> LOSSES = new SimulationCache<>();
+    private static final BoundedCache<Loss, AfterLoss> LOSSES = new BoundedCache<>();
 
     private record Inputs(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {}
 

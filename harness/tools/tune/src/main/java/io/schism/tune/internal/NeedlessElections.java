@@ -3,6 +3,7 @@ package io.schism.tune.internal;
 import static io.schism.api.system.timeouts.Timeouts.format;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.cache.BoundedCache;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.simulation.ClusterModel;
@@ -39,7 +40,7 @@ final class NeedlessElections {
     private static final int MAX_INJECTED_TIMEOUTS = 3;
 
     /** Replays take most of the time of a search, and depend neither on the limits nor on the harmless stalls. */
-    private static final SimulationCache<Replay, StallForecast.Estimate> DAILY_ELECTIONS = new SimulationCache<>();
+    private static final BoundedCache<Replay, StallForecast.Estimate> DAILY_ELECTIONS = new BoundedCache<>();
 
     private record Replay(Conditions conditions, Timeouts setting, boolean clients, StallTimeline stalls, long seed) {}
 
@@ -47,7 +48,7 @@ final class NeedlessElections {
     private static final double BORDERLINE = 0.8;
 
     private static final int BORDERLINE_TRIALS = 4_000;
-    private static final SimulationCache<BorderlinePause, Long> BORDERLINE_ELECTIONS = new SimulationCache<>();
+    private static final BoundedCache<BorderlinePause, Long> BORDERLINE_ELECTIONS = new BoundedCache<>();
 
     private record BorderlinePause(Conditions conditions, Timeouts setting, Duration length, long seed) {}
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ final class SteppedClients {
     static final String REPLICAS = "replica-consistency";
 
     private static final String KEY = "list";
+
+    /** Matches what the name of a request has beyond its kind: its article, its nodes and its numbers. */
+    private static final Pattern PARTICULARS = Pattern.compile("^the (request )?(?!to )|( (of|to|by))? n?\\d+");
 
     private final EpisodeLog log;
     private final List<Operation> operations = new ArrayList<>();
@@ -177,7 +181,7 @@ final class SteppedClients {
         }
         log.received(
                 call.asked,
-                name(call.request).replaceAll("^the (request )?(?!to )|( (of|to|by))? n?\\d+", ""),
+                PARTICULARS.matcher(name(call.request)).replaceAll(""),
                 call.succeeded() ? "OK" : "an error",
                 call.request instanceof Request.Read && call.succeeded() ? "{\"list\":" + call.elements() + "}" : "{}");
         if (!call.succeeded()) {

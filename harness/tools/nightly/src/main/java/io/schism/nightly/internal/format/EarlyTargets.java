@@ -19,8 +19,13 @@ public final class EarlyTargets {
      * @param search whether the run was a search
      */
     public static TestTarget read(String name, Optional<String> system, boolean search) {
-        String named = system.orElseGet(() -> name.split("[ ,]", 2)[0]);
-        return new TestTarget(name, named, name.split(", ", 2)[0], search || name.endsWith(RunInfo.LOCK_STEP));
+        String named = system.orElseGet(() -> before(before(name, " "), ","));
+        return new TestTarget(name, named, before(name, ", "), search || name.endsWith(RunInfo.LOCK_STEP));
+    }
+
+    private static String before(String text, String separator) {
+        int end = text.indexOf(separator);
+        return end < 0 ? text : text.substring(0, end);
     }
 
     /** Returns why a target leaves out a fault, given the stored reason; empty if no campaign uses that fault. */

@@ -1,19 +1,19 @@
-package io.schism.tune.internal;
+package io.schism.base.spi.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class SimulationCacheTest {
+class BoundedCacheTest {
     @Test
     void keepsResultsUntilItIsFull() {
-        SimulationCache<Integer, String> cache = new SimulationCache<>();
-        for (int key = 0; key < SimulationCache.CAPACITY; key++) {
+        BoundedCache<Integer, String> cache = new BoundedCache<>();
+        for (int key = 0; key < BoundedCache.CAPACITY; key++) {
             cache.computeIfAbsent(key, any -> "first");
         }
         assertThat(cache.computeIfAbsent(0, any -> "second")).isEqualTo("first");
 
-        cache.computeIfAbsent(SimulationCache.CAPACITY, any -> "first");
+        cache.computeIfAbsent(BoundedCache.CAPACITY, any -> "first");
         assertThat(cache.computeIfAbsent(0, any -> "second")).isEqualTo("second");
     }
 }
