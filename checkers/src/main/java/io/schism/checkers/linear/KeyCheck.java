@@ -367,7 +367,10 @@ final class KeyCheck {
         int kept = outcome == null ? overlap : 0;
         long resume = kept == 0 ? cut : added.get(added.size() - kept).invoked();
         if (outcome == null) {
-            outcome = attempt(window, resume, shared.thresholds.window(), meter);
+            // With timeouts, a lookahead that does not help at once leaves the window to the greedy search.
+            boolean brief = dormantUpdates != null && spentGreedily == null;
+            outcome =
+                    attempt(window, resume, brief ? shared.thresholds.firstTurn() : shared.thresholds.window(), meter);
         }
         if (outcome == null && spentGreedily == null) {
             spentGreedily = new ArrayList<>();

@@ -10,10 +10,13 @@ import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Action.Effect;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
@@ -37,9 +40,12 @@ import shaded.schism.com.carrotsearch.hppc.IntArrayList;
  *       replaces unobserved values with unobserved ones.
  *   <li><b>Unread indeterminate updates.</b> An indeterminate update is not tried at a completion if no call could
  *       observe it there. A continuation that applies it there stays legal without it, for the same reason.
+ *   <li><b>Independent updates.</b> An update is tried at a completion only if a chain of pending calls with common
+ *       registers links it to the returning call. The other calls commute with the linked ones and are still pending
+ *       afterwards, so a continuation that applies them first stays legal if it applies them after the returning call.
  * </ol>
  *
- * <p>The last three rules change for no prefix of the calls whether it is linearizable. An append is illegal on a value
+ * <p>All rules but the first change for no prefix of the calls whether it is linearizable. An append is illegal on a value
  * that is not text, and so observes that much: such a value is never replaced, and every write is tried on it.
  */
 final class Lookahead {
@@ -69,6 +75,9 @@ final class Lookahead {
     private final List<RegisterTimeline> active = new ArrayList<>();
     private final IntArrayList unreadCalls = new IntArrayList();
     private final boolean[] unreadActions;
+
+    /** The actions of the pending calls that are not yet known to be linked to the returning one. */
+    private final IntArrayList unlinked = new IntArrayList();
 
     private int now;
     private int sight = Calls.NEVER;
@@ -105,7 +114,10 @@ final class Lookahead {
         }
     }
 
-    /** Returns a lookahead if the calls are transactions, or reads, writes and at least one append; otherwise null. */
+    /**
+     * Returns a lookahead if the calls are transactions with many states, or reads, writes and at least one append;
+     * otherwise null.
+     */
     static @Nullable Lookahead of(
             Calls calls, ConfigurationLayout layout, Effect[] effects, Transitions transitions, PendingCalls pending) {
         if (calls.actions().stream().noneMatch(Lookahead::isNeededFor)) {
@@ -119,7 +131,32 @@ final class Lookahead {
             }
             accesses.add(own);
         }
-        return new Lookahead(calls, accesses, layout, effects, transitions, pending);
+        return hasFewStates(calls, accesses)
+                ? null
+                : new Lookahead(calls, accesses, layout, effects, transitions, pending);
+    }
+
+    /**
+     * Returns whether transactions can reach fewer states than they have indeterminate calls. Choosing among those is
+     * then the work, and a lookahead would only make each step dearer.
+     */
+    private static boolean hasFewStates(Calls calls, List<List<RegisterAccess>> accesses) {
+        long indeterminate =
+                IntStream.range(0, calls.size()).filter(call -> !calls.ok(call)).count();
+        Map<@Nullable Object, Set<@Nullable Object>> values = new HashMap<>();
+        long states = 1;
+        for (int action = 0; action < accesses.size() && states < indeterminate; action++) {
+            for (RegisterAccess access : accesses.get(action)) {
+                if (access.update() == Update.APPEND) {
+                    return false;
+                }
+                Set<@Nullable Object> written = values.computeIfAbsent(access.register(), any -> new HashSet<>());
+                if (states < indeterminate && access.update() == Update.OVERWRITE && written.add(access.written())) {
+                    states = states / written.size() * (written.size() + 1);
+                }
+            }
+        }
+        return states < indeterminate;
     }
 
     /** Returns whether the action leaves a state that depends on the order of earlier updates. */
@@ -143,9 +180,10 @@ final class Lookahead {
         return horizon;
     }
 
-    /** Moves to the completion at the given history index. */
-    void advance(int index) {
-        now = index;
+    /** Moves to the completion of a call. */
+    void advance(int returning) {
+        now = calls.returned(returning);
+        unlinked.clear();
         active.clear();
         unreadCalls.clear();
         for (int i = 0; i < pending.reads.size(); i++) {
@@ -160,14 +198,46 @@ final class Lookahead {
         }
         for (int i = 0; i < pending.indeterminateActions.size(); i++) {
             int action = pending.indeterminateActions.get(i);
-            unreadActions[action] = isUnread(action, index);
+            unreadActions[action] = isUnread(action, now);
             if (!unreadActions[action]) {
                 activate(action);
             }
         }
+        link(calls.action(returning));
+    }
+
+    /** Marks the registers that pending calls link to those of the action. */
+    private void link(int action) {
+        mark(action);
+        for (boolean grown = true; grown; ) {
+            grown = false;
+            for (int i = unlinked.size() - 1; i >= 0; i--) {
+                if (isLinked(unlinked.get(i))) {
+                    mark(unlinked.removeAt(i));
+                    grown = true;
+                }
+            }
+        }
+    }
+
+    private void mark(int action) {
+        for (Target target : targets[action]) {
+            target.register.linkedAt = now;
+        }
+    }
+
+    /** Returns whether a pending action shares a register with the returning call, directly or through others. */
+    boolean isLinked(int action) {
+        for (Target target : targets[action]) {
+            if (target.register.linkedAt == now) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void activate(int action) {
+        unlinked.add(action);
         for (Target target : targets[action]) {
             if (target.register.listedAt != now) {
                 target.register.listedAt = now;
@@ -189,7 +259,7 @@ final class Lookahead {
 
     /** Returns whether a pending indeterminate action need not be tried in this state. */
     boolean isUseless(int action, int state) {
-        return unreadActions[action] && !forbidsAppends(transitions.state(state));
+        return !isLinked(action) || (unreadActions[action] && !forbidsAppends(transitions.state(state)));
     }
 
     private static boolean forbidsAppends(Object state) {

@@ -41,6 +41,9 @@ final class RegisterTimeline {
     /** The completion for which the lookahead last listed this register. */
     int listedAt = -1;
 
+    /** The last completion whose call the lookahead found linked to this register. */
+    int linkedAt = -1;
+
     private final List<Use> uses = new ArrayList<>();
     private final List<Use> indeterminateWrites = new ArrayList<>();
 

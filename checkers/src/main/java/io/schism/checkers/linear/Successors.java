@@ -64,7 +64,7 @@ final class Successors {
         eventNumber++;
         returning = calls.actionOf(call);
         if (lookahead != null) {
-            lookahead.advance(calls.returned(call));
+            lookahead.advance(call);
         }
         doneWord = wordOf(call, false);
         freeWord = wordOf(call, true);
@@ -98,7 +98,7 @@ final class Successors {
             }
             lastTrial[action] = trial;
             boolean overwrites = effects[action] == Effect.OVERWRITES;
-            if (overwrites && unobserved) {
+            if ((overwrites && unobserved) || (lookahead != null && !lookahead.isLinked(action))) {
                 continue;
             }
             int code = transitions.next(state, action);

@@ -91,7 +91,8 @@ final class Window {
                 return passed;
             }
         }
-        return new Failed(calls.get(numbered.returnedAt(search.locate(result).failing())));
+        int failing = (greedy ? result : search.locate(result)).failing();
+        return new Failed(calls.get(numbered.returnedAt(failing)));
     }
 
     /**

@@ -153,7 +153,7 @@ class LookaheadTest {
     private static History generate(String model, Random random, int values, Faults faults, int clients, int calls) {
         AtomicLong next = new AtomicLong();
         LongSupplier value = values == 0 ? next::incrementAndGet : () -> random.nextInt(values);
-        int registers = 2 + random.nextInt(5);
+        int registers = 2 + random.nextInt(random.nextBoolean() ? 5 : 20);
         return RandomHistories.generate(
                 ReferenceModel.named(model),
                 (state, source, process) -> model.equals("kv")
