@@ -83,6 +83,13 @@ final class PlainLineScanner {
         this.interner = interner;
     }
 
+    /** Returns whether the first bytes of a file, as ISO 8859-1, begin with a plain invocation. */
+    static boolean startsWithInvocation(String head) {
+        byte[] bytes = Arrays.copyOf(head.getBytes(StandardCharsets.ISO_8859_1), head.length() + 1 + PADDING);
+        Operation first = bytes[0] == '{' ? new PlainLineScanner(Interner.ofOneValue()).scan(bytes, 0, 0) : null;
+        return first != null && first.type() == Operation.Type.INVOKE;
+    }
+
     /** Returns the offset after the operation that {@link #scan} returned. */
     int end() {
         return at;

@@ -89,6 +89,9 @@ final class RowSource implements OperationSource {
 
     /** Returns whether the first object in the head of a JSON file is a row or one of {@link PorcupineEvents}. */
     static boolean matchesHead(String head) {
+        if (PlainLineScanner.startsWithInvocation(head)) {
+            return false; // Starting Jackson takes longer than checking a short history.
+        }
         Set<String> names = new HashSet<>();
         try (JsonParser parser =
                 JsonSource.JSON.createParser(ObjectReadContext.empty(), head.getBytes(StandardCharsets.ISO_8859_1))) {

@@ -247,12 +247,15 @@ final class Calls {
 
     /** Returns a compacted copy that contains only the given calls, in time proportional to their number. */
     Calls select(int[] ascending) {
-        return new Calls(
-                        Arrays.stream(ascending).mapToObj(this::actionOf).toList(),
-                        IntStream.range(0, ascending.length).toArray(),
-                        Arrays.stream(ascending).map(this::invoked).toArray(),
-                        Arrays.stream(ascending).map(this::returned).toArray())
-                .compacted();
+        int size = ascending.length;
+        Calls selected = new Calls(new ArrayList<>(size), new int[size], new int[size], new int[size]);
+        for (int slot = 0; slot < size; slot++) {
+            selected.actions.add(actionOf(ascending[slot]));
+            selected.action[slot] = slot;
+            selected.invoked[slot] = invoked[ascending[slot]];
+            selected.returned[slot] = returned[ascending[slot]];
+        }
+        return selected.compacted();
     }
 
     /** Returns a copy whose action table has no unused or duplicate entries. */

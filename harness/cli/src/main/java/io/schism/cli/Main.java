@@ -10,6 +10,7 @@ import io.schism.base.spi.linkage.Linkage;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.ConsoleText;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.SafeWriter;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -55,6 +57,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
         name = "schism",
         mixinStandardHelpOptions = true,
+        addMethodSubcommands = false,
         versionProvider = Main.Versions.class,
         description = "Split your cluster, then check its history.",
         commandListHeading = "",
@@ -63,6 +66,8 @@ public final class Main implements Runnable, Subcommand.Root {
 
     /** Environment variable that enables stack traces for unexpected errors. */
     private static final String TRACE = "SCHISM_TRACE";
+
+    private static final Duration EXIT_GRACE = Duration.ofMillis(20);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -94,6 +99,34 @@ public final class Main implements Runnable, Subcommand.Root {
     }
 
     public static void main(String[] arguments) {
+        int exit = ExitCode.HARNESS.number();
+        try {
+            exit = execute(takeOverJvm(), arguments);
+        } finally {
+            exit(exit); // An uncaught error would make the JVM exit with 1, the exit code of an invalid verdict.
+        }
+    }
+
+    /**
+     * Ends the JVM, unless the return from {@code main} does so. {@link System#exit} first opens every jar in search of
+     * a logger, so after a success it only ends a JVM that a thread keeps alive.
+     */
+    private static void exit(int code) {
+        if (code != ExitCode.VALID.number()) {
+            System.exit(code);
+        }
+        try {
+            DaemonThread.start("schism-exit", () -> {
+                LockSupport.parkNanos(EXIT_GRACE.toNanos());
+                System.exit(code);
+            });
+        } catch (OutOfMemoryError noThread) {
+            System.exit(code);
+        }
+    }
+
+    /** Configures the libraries and the standard streams of this JVM, and returns the real standard output. */
+    static PrintStream takeOverJvm() {
         Thread.setDefaultUncaughtExceptionHandler(Main::unhandled);
         // Otherwise picocli loads converters that no option needs, and searches every jar for Groovy and Jansi.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
@@ -102,28 +135,29 @@ public final class Main implements Runnable, Subcommand.Root {
         LibraryLogs.configure();
         // Programs parse the standard output, such as that of --json, so what a plug-in prints must go elsewhere.
         PrintStream standardOutput = System.out;
-        PrintWriter out = utf8(standardOutput);
         System.setErr(MaskedStream.of(System.err));
         System.setOut(System.err);
         CommandScope.printWith(line -> System.err.println(SafeWriter.line(line)));
+        return standardOutput;
+    }
 
-        int exit = ExitCode.HARNESS.number();
+    /** Executes a command, and returns its exit code. */
+    static int execute(PrintStream standardOutput, String... arguments) {
+        PrintWriter out = utf8(standardOutput);
         try {
-            exit = commandLineFor(List.of(arguments))
+            int exit = commandLineFor(List.of(arguments))
                     .setOut(out)
                     .setErr(utf8(System.err))
                     .execute(arguments);
             out.flush();
             if (standardOutput.checkError() && outputIsFile()) {
                 printError(utf8(System.err), "cannot write to standard output, so the output is incomplete");
-                exit = exit == ExitCode.VALID.number() ? ExitCode.HARNESS.number() : exit;
+                return exit == ExitCode.VALID.number() ? ExitCode.HARNESS.number() : exit;
             }
+            return exit;
         } catch (RuntimeException | Error e) {
             reportCrash(e, utf8(System.err));
-        } finally {
-            // Always exit explicitly. An uncaught error would make the JVM exit with 1, the exit code of an invalid
-            // verdict.
-            System.exit(exit);
+            return ExitCode.HARNESS.number();
         }
     }
 
@@ -187,7 +221,7 @@ public final class Main implements Runnable, Subcommand.Root {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler(Main::handleUsageError);
         line.setExecutionExceptionHandler(Main::handleExecutionError);
-        line.setExecutionStrategy(Main::execute);
+        line.setExecutionStrategy(Main::runParsed);
         line.setExitCodeExceptionMapper(e -> ExitCode.HARNESS.number()); // picocli's default is 1
         return line;
     }
@@ -196,7 +230,7 @@ public final class Main implements Runnable, Subcommand.Root {
      * Runs the chosen command and reports any {@link Error}, because picocli passes only exceptions to
      * {@link #handleExecutionError}.
      */
-    private static int execute(ParseResult parsed) {
+    private static int runParsed(ParseResult parsed) {
         HelpRequests.requireAlone(parsed);
         IntendedArguments.rejectValueInPlaceOfFile(parsed);
         try {

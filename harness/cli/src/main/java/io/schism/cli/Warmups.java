@@ -3,26 +3,19 @@ package io.schism.cli;
 import io.schism.api.spi.system.Warmup;
 import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.ServiceLoader;
 
-/** The main class that the launcher runs to learn which classes belong in the class-data archive. */
+/**
+ * The main class that the launcher runs to learn what belongs in the start-up cache. An AOT cache loads all of its
+ * classes at every start, so only the most common commands belong in it.
+ */
 final class Warmups {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    private static final String HISTORY = """
-            {"type":"invoke","process":0,"f":"write","key":0,"value":1,"time":1000}
-            {"type":"ok","process":0,"f":"write","key":0,"value":1,"time":2000}
-            {"type":"invoke","process":1,"f":"cas","key":0,"value":[1,2],"time":3000}
-            {"type":"info","process":1,"f":"cas","key":0,"value":[1,2],"time":4000}
-            {"type":"invoke","process":0,"f":"write","key":1,"value":1,"time":5000}
-            {"type":"ok","process":0,"f":"write","key":1,"value":1,"time":6000}
-            {"type":"invoke","process":2,"f":"read","key":0,"value":null,"time":7000}
-            {"type":"ok","process":2,"f":"read","key":0,"value":%d,"time":8000}
-            """;
 
     private Warmups() {}
 
@@ -37,9 +30,11 @@ final class Warmups {
     }
 
     private static void runAll(boolean cluster) {
-        run(Warmups::runCommands);
+        PrintStream out = Main.takeOverJvm();
+        System.getLogger(Runtime.class.getName()).isLoggable(System.Logger.Level.DEBUG); // as System.exit does
+        run(directory -> runCommands(out, directory));
         if (cluster) {
-            run(directory -> execute("test", "--help"));
+            Main.execute(out, "test", "--help");
             ServiceLoader.load(Warmup.class).forEach(Warmups::run);
         }
     }
@@ -52,16 +47,14 @@ final class Warmups {
         }
     }
 
-    /** Checks a valid and an invalid history. */
-    private static void runCommands(Path directory) throws IOException {
-        Path valid = Files.writeString(directory.resolve("valid.jsonl"), HISTORY.formatted(2));
-        Path invalid = Files.writeString(directory.resolve("invalid.jsonl"), HISTORY.formatted(3));
-        execute("check", valid.toString());
-        execute("check", "--model", "cas-register", "--json", valid.toString());
-        execute("check", invalid.toString());
-    }
-
-    private static void execute(String... arguments) {
-        Main.commandLineFor(List.of(arguments)).execute(arguments);
+    private static void runCommands(PrintStream out, Path directory) throws IOException {
+        Path registers = Files.writeString(directory.resolve("registers.jsonl"), WarmupHistories.registers());
+        Path set = Files.writeString(directory.resolve("set.jsonl"), WarmupHistories.set());
+        Path invalid = Files.writeString(directory.resolve("invalid.jsonl"), WarmupHistories.INVALID);
+        Main.execute(out, "--help");
+        Main.execute(out, "check", "--model", "cas-register", registers.toString());
+        Main.execute(out, "check", "--json", set.toString());
+        Main.execute(out, "check", invalid.toString());
+        Main.execute(out, "check", directory.toString());
     }
 }

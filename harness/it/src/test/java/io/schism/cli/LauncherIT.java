@@ -118,6 +118,19 @@ class LauncherIT {
     }
 
     @Test
+    void keepsTheWarningsOfTheJvmOutOfStandardOutput() throws Exception {
+        Map<String, String> contradictory = Map.of("SCHISM_JAVA_OPTS", "-Xmx64m -Xmn128m");
+        String launcher = home.resolve("schism").toString();
+        Path errors = home.resolve("errors");
+
+        ForkedJvm.Result result = launch(
+                Path.of("/bin/sh"), contradictory, "-c", "\"$0\" --version 2>\"$1\"", launcher, errors.toString());
+
+        assertThat(result.output()).hasLineCount(1).startsWith("schism ");
+        assertThat(errors).content().contains("[warning]");
+    }
+
+    @Test
     void reportsUnknownWithAHintWhenAHistoryDoesNotFitTheHeap() throws Exception {
         Path history = home.resolve("history.jsonl");
         try (var out = Files.newBufferedWriter(history)) {
@@ -177,6 +190,7 @@ class LauncherIT {
         for (String name : names) {
             Path cache = Files.createDirectories(caches.resolve(name));
             Files.createFile(cache.resolve("classes.jsa"));
+            Files.createFile(cache.resolve("picocli.jar"));
             Files.createFile(cache.resolve("digest-1"));
             Files.writeString(cache.resolve("options-1 2"), name.equals("foreign") ? "mine\n" : "shared\n");
             if (name.equals("annotated")) {

@@ -61,7 +61,7 @@ public final class JvmOptions {
                 1,
                 List.of(
                         "-XX:SharedArchiveFile=" + archive,
-                        "-Xlog:cds=off",
+                        "-Xlog:cds*=off,aot*=off",
                         // At a random address, every JVM would rewrite and so copy the whole archive.
                         "-XX:+UnlockDiagnosticVMOptions",
                         "-XX:ArchiveRelocationMode=0"));

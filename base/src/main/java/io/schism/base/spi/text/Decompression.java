@@ -92,8 +92,7 @@ public final class Decompression {
         Layer gzippedEntries = input.new Layer();
         try (InputStream stored = new FileInputStream(file.toFile());
                 InputStream bytes = input.openStored(stored);
-                ArchiveInputStream<?> archive =
-                        zip ? new ZipArchiveInputStream(bytes) : new TarArchiveInputStream(bytes)) {
+                ArchiveInputStream<?> archive = ArchiveReaders.open(bytes, zip)) {
             for (ArchiveEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
                 InputStream content = counted(CloseShieldInputStream.wrap(archive), entries);
                 String name = Texts.replaceControls(entry.getName(), '?');
@@ -138,6 +137,13 @@ public final class Decompression {
         if (expanded > Math.max(GRACE_BYTES, InputLimit.EXPANSION.value() * Math.max(knownSize, stored))) {
             throw InputLimit.EXPANSION.exceededBy(
                     "the expansion of " + name, "if you trust the file, decompress it first");
+        }
+    }
+
+    /** A class of its own, so that opening a plain file does not load the readers of archives. */
+    private static final class ArchiveReaders {
+        static ArchiveInputStream<?> open(InputStream bytes, boolean zip) {
+            return zip ? new ZipArchiveInputStream(bytes) : new TarArchiveInputStream(bytes);
         }
     }
 

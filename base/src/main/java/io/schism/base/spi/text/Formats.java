@@ -39,6 +39,14 @@ public final class Formats {
 
     /** Formats a finite number with a fixed number of decimals, rounding half up: {@code 2.30}. */
     public static String decimal(double number, int decimals) {
+        long unit = Math.powExact(10L, decimals);
+        double scaled = number * unit;
+        // Only a tie needs BigDecimal, which takes a tenth of the time of a short command to initialize.
+        if (scaled >= 0 && scaled < 1e9 && Math.abs(scaled % 1 - 0.5) > 1e-6) {
+            long rounded = Math.round(scaled);
+            String fraction = Long.toString(unit + rounded % unit).substring(1);
+            return rounded / unit + (decimals == 0 ? "" : "." + fraction);
+        }
         return BigDecimal.valueOf(number)
                 .setScale(decimals, RoundingMode.HALF_UP)
                 .toPlainString();

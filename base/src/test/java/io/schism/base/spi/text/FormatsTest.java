@@ -14,7 +14,7 @@ class FormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(doubles = {0, 1e-9, 0.005, 2.3, 9.995, 1234.5, 1e12})
+    @ValueSource(doubles = {0, 1e-9, 0.005, 0.056, 1.005, 2.3, 9.995, 9.996, 1234.5, 1e12})
     void roundsAsTheJdkDoes(double number) {
         assertThat(Formats.decimal(number, 2)).isEqualTo(String.format(Locale.ROOT, "%.2f", number));
         assertThat(Formats.decimal(number, 0)).isEqualTo(String.format(Locale.ROOT, "%.0f", number));

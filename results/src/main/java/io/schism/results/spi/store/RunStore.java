@@ -23,8 +23,7 @@ public final class RunStore {
     /** The directory, within that for runs, in which searches remember the shrunk schedules of old failures. */
     public static final String SHRUNK = ".shrunk";
 
-    private static final DateTimeFormatter TIMESTAMP =
-            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final String TIMESTAMP = "yyyyMMdd'T'HHmmss'Z'";
     private static final String LATEST = "latest";
     private static final Pattern LINK_TARGET = Pattern.compile("([^/]+/)?\\d{8}T\\d{6}Z-[-\\d]+");
     private static final int MAX_RUNS_PER_SECOND = 1000;
@@ -58,7 +57,10 @@ public final class RunStore {
         }
         Path parent = root.resolve(workload);
         createParent(parent);
-        String name = TIMESTAMP.format(info.started()) + "-" + info.seed();
+        String name =
+                DateTimeFormatter.ofPattern(TIMESTAMP, Locale.ROOT)
+                                .withZone(ZoneOffset.UTC)
+                                .format(info.started()) + "-" + info.seed();
         RunDirectory run = new RunDirectory(createUnique(parent, name));
         OwnedRun.mark(run.path());
         run.writeInfo(info);

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
  * <p>A module adds a command by listing a public subclass, annotated with {@link Command} and {@link HelpPosition}, in
  * {@code META-INF/services/io.schism.cli.spi.console.Subcommand}.
  */
-@Command(usageHelpWidth = 110)
+@Command(usageHelpWidth = 110, addMethodSubcommands = false)
 public abstract class Subcommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it

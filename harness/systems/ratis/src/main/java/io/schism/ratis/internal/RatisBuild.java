@@ -156,9 +156,9 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
                         .forEach(entries::add);
             }
         }
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(entry -> Path.of(entry).toAbsolutePath())
-                .forEach(entries::add);
+        for (Path entry : JvmOptions.classPathEntries(System.getProperty("java.class.path"))) {
+            entries.add(entry.toAbsolutePath());
+        }
         return List.copyOf(entries);
     }
 
