@@ -27,15 +27,20 @@ final class CounterMonitor {
     /** The attempts that are spent on whether a known failure is the first. */
     private static final int ATTEMPTS_TO_LOCATE = 6;
 
+    /** The fraction of the remaining time that these may use, so that enough is left for the evidence. */
+    private static final double TIME_TO_LOCATE = 0.25;
+
     private static final int FIRST_WIDTH = 4;
     private static final long FIRST_STEPS_TO_REFUTE = 1 << 19;
 
     /** A bound on the sum of all amounts that keeps totals and their differences from overflowing. */
     private static final double MAX_SUM = 0x1p60;
 
+    private record Checkpoint(Witness witness, int attempt) {}
+
     private final CounterCalls calls;
     private final IndeterminateAdds adds;
-    private final BudgetMeter meter;
+    private BudgetMeter meter;
 
     // Ranks: the history is linearizable before the completion of the first, and not with that of the second, if any.
     private int verified;
@@ -44,8 +49,8 @@ final class CounterMonitor {
     private CounterMonitor(Calls calls, long initial, BudgetMeter meter) {
         this.calls = new CounterCalls(calls, initial);
         this.adds = new IndeterminateAdds(calls);
-        this.meter = meter;
         this.failing = this.calls.firstOutOfBounds(adds, meter);
+        this.meter = failing < this.calls.size ? meter.share(TIME_TO_LOCATE) : meter;
     }
 
     /** Returns the result, or null if this algorithm does not apply and the general search must decide. */
@@ -76,35 +81,36 @@ final class CounterMonitor {
     }
 
     private void narrowBounds() {
-        List<Witness> past = new ArrayList<>(List.of(Witness.initial(calls, adds.whole())));
+        List<Checkpoint> past = new ArrayList<>(List.of(new Checkpoint(Witness.initial(calls, adds.whole()), 0)));
         int attempt = 0;
         int stuck = 0;
         while (verified < failing) {
-            int goal = Math.min(past.getLast().reached() + STRIDE, failing);
-            Witness next =
-                    CounterSearch.extend(calls, past.getLast(), goal, failing, FIRST_WIDTH << attempt, attempt, meter);
+            Witness start = past.getLast().witness;
+            int goal = Math.min(start.reached() + STRIDE, failing);
+            Witness next = CounterSearch.extend(calls, start, goal, failing, FIRST_WIDTH << attempt, attempt, meter);
             verified = Math.max(verified, next.reached());
             if (!next.configurations().isEmpty()) {
-                past.add(next);
+                past.add(new Checkpoint(next, attempt));
                 if (past.size() > 2 << ATTEMPTS) {
                     past.subList(0, 1 << ATTEMPTS).clear();
                 }
-                attempt = next.reached() > stuck + STRIDE ? 0 : attempt;
+                attempt = next.reached() > stuck + STRIDE ? Math.max(0, attempt - 1) : attempt;
                 continue;
             }
             stuck = verified;
-            boolean last = attempt == (failing == calls.size ? ATTEMPTS : ATTEMPTS_TO_LOCATE);
+            boolean last = attempt >= (failing == calls.size ? ATTEMPTS : ATTEMPTS_TO_LOCATE);
             int from = Math.max(0, stuck - (STRIDE << attempt));
             // A wider search usually passes, and costs less than a refutation.
             long steps = FIRST_STEPS_TO_REFUTE << attempt;
-            if (attempt > 2 && (refutes(from, steps) || (last && from > 0 && refutes(0, steps)))) {
-                attempt = 1;
-            } else if (last) {
+            boolean refuted = attempt > 2 && (refutes(from, steps) || (last && from > 0 && refutes(0, steps)));
+            if (last && !refuted) {
                 return;
-            } else {
-                attempt++;
             }
-            while (past.size() > 1 && past.getLast().reached() > from) {
+            attempt = refuted ? 1 : attempt + 1;
+            // What a search of at least this width has found stays, unless it rests on a total that no longer counts.
+            while (past.size() > 1
+                    && past.getLast().witness.reached() > (refuted ? stuck - 2 * STRIDE : from)
+                    && (refuted || past.getLast().attempt < attempt)) {
                 past.removeLast();
             }
         }
@@ -118,6 +124,7 @@ final class CounterMonitor {
         if (failing == known) {
             return false;
         }
+        meter = known == calls.size ? meter.share(TIME_TO_LOCATE) : meter;
         for (int low = verified; low < failing; ) {
             int end = (low + failing) / 2 + 1;
             int found = CounterSearch.refute(calls, adds.divisible(), from, end, end, steps, meter);

@@ -37,6 +37,9 @@ final class CounterSearch {
     private static final int STEPS_PER_JUMP = 64;
     private static final int STEPS_PER_CONFIGURATION = 32;
 
+    /** How many times the width a level keeps, in case its likeliest configurations have few successors. */
+    private static final int RESERVE = 8;
+
     // What a configuration loses, in log odds, for each add that it has used, and for each mean amount.
     private static final double PER_ADD = 3;
     private static final double PER_AMOUNT = 4;
@@ -70,7 +73,7 @@ final class CounterSearch {
     private final int from;
     private final int end;
 
-    /** The number of configurations to keep in each level, or 0 to keep all. */
+    /** The number of configurations to go on with in each level, or 0 for all. */
     private final int width;
 
     /** The number of ways to keep in which indeterminate adds make the same jump, or 0 for no jumps. */
@@ -150,10 +153,12 @@ final class CounterSearch {
         while (!levels.isEmpty() && reached < goal && (width > 0 || steps > 0)) {
             List<Configuration> level = select(levels.pollFirstEntry().getValue());
             long before = kept;
-            level.forEach(each -> expand(each, false));
+            for (int i = 0; i < level.size() && (width == 0 || i < width || kept - before < width); i++) {
+                expand(level.get(i), false);
+            }
             // Jumps multiply the configurations, so the narrowest searches make them only if they run short.
             if (ways > 0 && (width == 0 || kept - before < 1L << (3 * (ways - 1)))) {
-                level.forEach(each -> expand(each, true));
+                level.stream().limit(width == 0 ? level.size() : width).forEach(each -> expand(each, true));
             }
         }
         List<Configuration> last = new ArrayList<>();
@@ -328,7 +333,10 @@ final class CounterSearch {
             scored.add(new Scored(each, penalty));
         }
         scored.sort(Comparator.comparingDouble(Scored::penalty));
-        return scored.stream().limit(width).map(Scored::configuration).toList();
+        return scored.stream()
+                .limit((long) RESERVE * width)
+                .map(Scored::configuration)
+                .toList();
     }
 
     private static double log(int distance) {
