@@ -51,14 +51,14 @@ final class ContainerParser {
         section.replicas = container.replicas();
         section.owner = container.owner();
         section.mounted = container.files();
-        Lifecycle.start(command(container), program).ifPresent(section.notRun::add);
+        ContainerLifecycle.start(command(container), program).ifPresent(section.notRun::add);
         container.keys().forEach((key, value) -> {
-            if (Lifecycle.KEYS.matcher(String.valueOf(key)).matches()) {
-                Lifecycle.of(String.valueOf(key), value).forEach(section.notRun::add);
+            if (ContainerLifecycle.KEYS.matcher(String.valueOf(key)).matches()) {
+                ContainerLifecycle.of(String.valueOf(key), value).forEach(section.notRun::add);
             }
         });
         if (!container.pod().isEmpty()) {
-            Lifecycle.beside(container.keys(), container.pod()).forEach(section.notRun::add);
+            ContainerLifecycle.beside(container.keys(), container.pod()).forEach(section.notRun::add);
             PodEnvironment environment = environment(container);
             environment.missing().forEach(name -> section.refer(name, Overrides.NOTHING));
             if (parser.keepsAllKeys()) {

@@ -417,9 +417,9 @@ final class DocumentParser {
     private void walkMembers(String path, Map<?, ?> map, Section section) {
         map.forEach((key, value) -> {
             String name = String.valueOf(key);
-            if (Lifecycle.KEYS.matcher(name).matches()) {
+            if (ContainerLifecycle.KEYS.matcher(name).matches()) {
                 if (holdsValues(section)) {
-                    Lifecycle.of(name, value).forEach(section.notRun::add);
+                    ContainerLifecycle.of(name, value).forEach(section.notRun::add);
                 }
             } else if (!SKIPPED.matcher(name).matches() || (allKeys && holdsValues(section))) {
                 walk(join(path, key), value, section);
@@ -497,7 +497,7 @@ final class DocumentParser {
         }
         walkMembers(path, others, section);
         if (!command.isEmpty()) {
-            Lifecycle.start(command, program).ifPresent(section.notRun::add);
+            ContainerLifecycle.start(command, program).ifPresent(section.notRun::add);
             asItems(true, () -> containers.readCommand(command, section));
         }
     }

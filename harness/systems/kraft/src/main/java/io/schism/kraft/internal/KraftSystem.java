@@ -159,7 +159,7 @@ final class KraftSystem
 
     @Override
     public void setUp(Environment environment, Node leader, Duration timeout) {
-        Voters.await(
+        VoterWait.await(
                 environment.nodes().size(),
                 () -> leaders(environment, timeout).values().stream().max(Comparator.comparingInt(Quorum::epoch)),
                 timeout);

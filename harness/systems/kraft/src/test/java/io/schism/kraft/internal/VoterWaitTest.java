@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class VotersTest {
+class VoterWaitTest {
     @Test
     void waitsUntilTheObserversHaveJoined() {
         AtomicInteger voters = new AtomicInteger(1);
 
-        Voters.await(3, () -> Optional.of(new Quorum(1, voters.incrementAndGet())), Duration.ofMinutes(1));
+        VoterWait.await(3, () -> Optional.of(new Quorum(1, voters.incrementAndGet())), Duration.ofMinutes(1));
 
         assertThat(voters).hasValue(3);
     }
@@ -26,6 +26,7 @@ class VotersTest {
     void refusesNodesThatAreNotTheVoters(int voters, String message) {
         Optional<Quorum> quorum = Optional.of(new Quorum(1, voters)).filter(_ -> voters > 0);
 
-        assertThatThrownBy(() -> Voters.await(3, () -> quorum, Duration.ZERO)).hasMessageContaining(message);
+        assertThatThrownBy(() -> VoterWait.await(3, () -> quorum, Duration.ZERO))
+                .hasMessageContaining(message);
     }
 }

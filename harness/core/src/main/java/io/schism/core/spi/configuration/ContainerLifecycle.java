@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Names what a deployment runs around a server: scripts, hooks, probes and other containers. A test starts only the
  * server. No name holds an argument, which may be a secret.
  */
-final class Lifecycle {
+final class ContainerLifecycle {
     /** The keys of a container, a service or a chart's values that {@link #of} names. */
     static final Pattern KEYS = Pattern.compile(
             "\\w+Probe|lifecycle(?:Hooks)?|healthcheck|post_start|pre_stop|initContainers|sidecars|extra\\w*Containers");
 
-    private Lifecycle() {}
+    private ContainerLifecycle() {}
 
     /** Returns what a key among the {@link #KEYS} runs. */
     static Stream<String> of(String key, @Nullable Object value) {

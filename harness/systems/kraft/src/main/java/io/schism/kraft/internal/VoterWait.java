@@ -13,10 +13,10 @@ import java.util.function.Supplier;
  * Makes sure that the nodes of a run are the voters. A voter that is no node would escape the faults and the final
  * reads, and its votes would be invisible. An observer that is a node would count toward the majority that faults spare.
  */
-final class Voters {
+final class VoterWait {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    private Voters() {}
+    private VoterWait() {}
 
     /**
      * Waits until every node votes. The controllers of a dynamic quorum start as observers, and are added one by one.
