@@ -6,7 +6,9 @@ import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -51,6 +53,9 @@ final class CopyBounds {
 
     /** For each observer of a repeated value, the number of the copy that it is taken to observe. */
     private final int[] copyOf;
+
+    /** The inverse of {@link #copyOf} for the calls that replace or dequeue a copy, of which a value can have many. */
+    private final Map<Value, Map<Integer, Set<Integer>>> consumers = new HashMap<>();
 
     private CopyBounds(Calls calls, Copies copies, BudgetMeter meter) {
         this.calls = calls;
@@ -119,7 +124,7 @@ final class CopyBounds {
     private void guessLatest(Value value) {
         for (int observer : value.observers()) {
             int slot = Collections.binarySearch(value.sources(), observer);
-            copyOf[observer] = Math.max(0, (slot >= 0 ? slot : -slot - 1) - 1);
+            assign(value, observer, Math.max(0, (slot >= 0 ? slot : -slot - 1) - 1));
         }
     }
 
@@ -133,7 +138,7 @@ final class CopyBounds {
             while (copy < sources.size() - 1 && !isCertain(sources.get(copy)) && spare-- <= 0) {
                 copy++;
             }
-            copyOf[observer] = Math.min(copy++, sources.size() - 1);
+            assign(value, observer, Math.min(copy++, sources.size() - 1));
         }
     }
 
@@ -179,8 +184,9 @@ final class CopyBounds {
         Value offered = copies.offeredBy(call);
         if (offered != null && !copies.overwrite()) {
             int own = Collections.binarySearch(offered.sources(), call);
-            offered.observers().stream()
-                    .filter(observer -> Math.abs(copyOf[observer] - own) == 1 && own < available(offered, observer))
+            Stream.concat(consumersOf(offered, own - 1).stream(), consumersOf(offered, own + 1).stream())
+                    .sorted()
+                    .filter(observer -> own < available(offered, observer))
                     .forEach(observer -> options.add(new Move(offered, observer, own)));
         }
     }
@@ -188,12 +194,23 @@ final class CopyBounds {
     /** Only one call can replace or dequeue a copy, so two such calls trade theirs. */
     private void apply(Move move) {
         if (consumes(move.observer)) {
-            move.value.observers().stream()
-                    .filter(other -> consumes(other) && copyOf[other] == move.copy)
+            consumersOf(move.value, move.copy).stream()
                     .findFirst()
-                    .ifPresent(other -> copyOf[other] = copyOf[move.observer]);
+                    .ifPresent(other -> assign(move.value, other, copyOf[move.observer]));
         }
-        copyOf[move.observer] = move.copy;
+        assign(move.value, move.observer, move.copy);
+    }
+
+    private void assign(Value value, int observer, int copy) {
+        if (consumes(observer)) {
+            consumersOf(value, copyOf[observer]).remove(observer);
+            consumersOf(value, copy).add(observer);
+        }
+        copyOf[observer] = copy;
+    }
+
+    private Set<Integer> consumersOf(Value value, int copy) {
+        return consumers.computeIfAbsent(value, _ -> new HashMap<>()).computeIfAbsent(copy, _ -> new TreeSet<>());
     }
 
     private boolean consumes(int observer) {

@@ -232,8 +232,13 @@ final class QueueMonitor {
         if (last == null || occupiedSince > covered || presentUntil(last) < calls.returned(emptyDequeue)) {
             return null;
         }
+        // Search from the end, because each of many violations would otherwise pass all elements.
+        int first = longest.size() - 1;
+        while (first > 0 && presentFrom(longest.get(first)) > covered) {
+            first--;
+        }
         List<Element> chain = new ArrayList<>();
-        for (int i = 0; covered < calls.returned(emptyDequeue); i++) {
+        for (int i = first; covered < calls.returned(emptyDequeue); i++) {
             if (i + 1 == longest.size() || presentFrom(longest.get(i + 1)) > covered) {
                 chain.add(longest.get(i));
                 covered = presentUntil(longest.get(i));
