@@ -46,7 +46,7 @@ record Difficulty(Calls calls, Object initial) {
                 concurrent,
                 indeterminate,
                 Formats.count(distinct, "distinct argument"),
-                remedy(concurrent, distinct));
+                isSequential(concurrent, distinct) ? describe() : remedy(concurrent, distinct));
     }
 
     /** A register or a queue needs no search at all if its values are unique. */
@@ -56,20 +56,31 @@ record Difficulty(Calls calls, Object initial) {
                     .max(Comparator.comparingInt(value -> value.sources().size()))
                     .orElseThrow();
             Object value = worst.token() instanceof Optional<?> held ? held.orElse(null) : worst.token();
+            long updates = worst.sources().stream()
+                    .filter(source -> source != Copies.INITIAL)
+                    .count();
             return Texts.truncate(Literal.of(value), MAX_VALUE_LENGTH)
+                    + (updates < worst.sources().size() ? " is in the initial state and" : "")
                     + (copies.overwrite() ? " is written " : " is enqueued ")
-                    + Formats.count(worst.sources().size(), "time")
+                    + Formats.count(updates, "time")
                     + ", and only repeated values need a search, so make each value unique, also in a retry";
         });
     }
 
     /** Each concurrent call, and each distinct indeterminate one, can double the search. */
     private String remedy(long concurrent, long distinctIndeterminate) {
+        if (isSequential(concurrent, distinctIndeterminate)) {
+            return "no operations overlap, so only the limit needs to be higher";
+        }
         return repetition()
                 .orElse(
-                        concurrent >= distinctIndeterminate
+                        concurrent > 1 && concurrent >= distinctIndeterminate
                                 ? "the concurrency makes it hard, so use fewer clients on each key"
-                                : "the indeterminate operations make it hard, so record definite failures as fail, and move to a new"
-                                        + " key every few hundred operations");
+                                : "the indeterminate operations make it hard, so record definite failures as fail, and"
+                                        + " move to a new key every few hundred operations");
+    }
+
+    private static boolean isSequential(long concurrent, long distinctIndeterminate) {
+        return concurrent <= 1 && distinctIndeterminate == 0;
     }
 }

@@ -11,6 +11,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.internal.model.RegisterAction;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.oracle.BruteForce;
 import io.schism.checkers.oracle.RandomHistories;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -133,6 +135,23 @@ class BoundsTest {
     void blamesTheConcurrencyOrTheTimeoutsOfAModelThatNeedsASearch() {
         assertThat(difficulty(new Faults(0, 0, 0), 20)).contains("use fewer clients on each key");
         assertThat(difficulty(new Faults(0, 0.3, 0.5), 2)).contains("record definite failures as fail");
+    }
+
+    @Test
+    void blamesNoConcurrencyOnOneClient() {
+        assertThat(difficulty(new Faults(0, 0, 0), 1)).contains("no operations overlap");
+    }
+
+    @Test
+    void doesNotCountTheInitialValueAsAWrite() {
+        Calls calls = new Calls(
+                List.of(new RegisterAction.Write(0L), new RegisterAction.Read(0L)),
+                new int[] {0, 1},
+                new int[] {0, 1},
+                new int[] {2, 3});
+
+        assertThat(new Difficulty(calls, Optional.of(0L)).describe())
+                .startsWith("0 is in the initial state and is written 1 time,");
     }
 
     private static String difficulty(Faults faults, int clients) {
