@@ -53,7 +53,10 @@ record FirstFailure(History history, Model model, Object initial, NullRead nullR
             List<Integer> core = Objects.requireNonNullElse(result.core(), List.of());
             if (result.failing() >= 0) {
                 return new Failure(
-                        result.failing(), core, core.isEmpty() ? Certainty.INVALID : Certainty.INVOLVED, true);
+                        result.failing(),
+                        core,
+                        core.isEmpty() ? Certainty.INVALID : Certainty.INVOLVED,
+                        result.first());
             }
             int last = lastCompletion(calls, core.stream().mapToInt(calls::invokedAt));
             return new Failure(
@@ -81,7 +84,7 @@ record FirstFailure(History history, Model model, Object initial, NullRead nullR
                 .toArray();
         // The search uses the eventual responses of calls that are still pending, so it can fail slightly before the
         // end of the shortest invalid prefix, but never after it.
-        int low = result.failing() < 0 ? 0 : Arrays.binarySearch(returns, result.failing());
+        int low = result.first() ? Arrays.binarySearch(returns, result.failing()) : 0;
         int high = returns.length;
         int guess = Arrays.binarySearch(returns, best.index);
         boolean guessed = false;
@@ -131,7 +134,9 @@ record FirstFailure(History history, Model model, Object initial, NullRead nullR
             BudgetMeter steps = meter.withSteps(STEPS_PER_PREFIX);
             // Confirming the reported failure in a window saves searching the whole prefix again.
             result = reported ? new Refutation(prefix, steps).endingWith(prefix.returnedAt(whole.failing()), 0) : null;
-            return result != null ? result : Portfolio.decide(prefix, initial, Thresholds.DEFAULT, steps);
+            return result != null
+                    ? result.perhapsNotFirst()
+                    : Portfolio.decide(prefix, initial, Thresholds.DEFAULT, steps);
         } catch (BudgetExceededException e) {
             return null;
         }

@@ -112,6 +112,11 @@ final class KeyCheck {
      */
     record Violation(long index, @Nullable Action action, HistoryCheck.@Nullable KeyResult whole) {
         static final Violation SOMEWHERE = new Violation(-1, null, null);
+
+        /** Returns whether the key may have another violation before the index. */
+        boolean mayBeLater() {
+            return whole != null && !whole.result().first();
+        }
     }
 
     final @Nullable Object key;
@@ -250,7 +255,9 @@ final class KeyCheck {
 
     /** Returns an index before which this invalid key has no violation. */
     long earliestFailure() {
-        return Math.max(firstIndex, violation().index());
+        return violation().mayBeLater()
+                ? firstIndex
+                : Math.max(firstIndex, violation().index());
     }
 
     /** Returns whether the violation looks worse than a stale read: it is an update, or no update follows it. */

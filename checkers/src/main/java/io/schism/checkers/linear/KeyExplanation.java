@@ -187,6 +187,7 @@ record KeyExplanation(String checker, Model model, Object initial, NullRead null
             result = reported >= 0
                     ? SearchResult.invalid(reported, List.of(), 0)
                     : HistoryCheck.checkKey(calls, initial, meter.share(1));
+            result = key.violation().mayBeLater() ? result.perhapsNotFirst() : result;
         } else {
             return null;
         }

@@ -87,7 +87,8 @@ final class Portfolio {
                 result = refutation.sweep(verified(), effort / 2);
             }
             if (result != null) {
-                return result;
+                // Reuse and windows can miss an earlier violation.
+                return result.failing() > verified() ? result.perhapsNotFirst() : result;
             }
         }
     }

@@ -111,6 +111,22 @@ class RefutationTest {
     }
 
     @Test
+    void callsNoViolationTheFirstIfTheCallsBeforeItAreUnverified() {
+        History history = tooConcurrent()
+                .call("write", 1, Type.OK)
+                .call("write", 2, Type.OK)
+                .call("read", 1, Type.OK)
+                .history();
+        Calls calls = DifferentialTest.calls(REGISTER, history);
+
+        SearchResult result =
+                Portfolio.decide(calls, REGISTER.initial(null), Thresholds.DEFAULT, BudgetMeter.start(BUDGET));
+
+        assertThat(result.failing()).isEqualTo(history.size() - 1);
+        assertThat(FirstFailure.Failure.of(calls, result).earliest()).isFalse();
+    }
+
+    @Test
     void saysHowFarUndecidedCallsWereVerified() {
         Calls calls = DifferentialTest.calls(REGISTER, tooConcurrent().history());
         BudgetMeter meter = BudgetMeter.start(BUDGET).withSteps(20);
