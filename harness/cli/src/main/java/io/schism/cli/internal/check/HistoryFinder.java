@@ -38,6 +38,13 @@ final class HistoryFinder {
     private static final List<String> RUN_FILES =
             List.of("run.json", "results.edn", "jepsen.log", "test.jepsen", "test.fressian");
 
+    /** The same without {@code results.edn}, which Jepsen also writes for each key of a run. */
+    private static final List<String> WHOLE_RUN_FILES =
+            RUN_FILES.stream().filter(name -> !name.equals("results.edn")).toList();
+
+    /** How many levels of a run or a report are searched for other histories. */
+    private static final int STRANGER_DEPTH = 4;
+
     /** The files that mark the directory of a campaign or of tuning, whose histories are all in subdirectories. */
     private static final List<String> SERIES_FILES = List.of("campaign.jsonl", "trials.json");
 
@@ -124,9 +131,11 @@ final class HistoryFinder {
     private void add(CheckSource source, boolean named) {
         entries.add(new FoundHistories.Opened(source, named));
         Path path = source.path();
-        if (source instanceof SystemReport
-                || !Files.isDirectory(path)
-                || RUN_FILES.stream().anyMatch(name -> Files.exists(path.resolve(name)))) {
+        if (!Files.isDirectory(path)) {
+            return;
+        }
+        if (source instanceof SystemReport || holdsAny(path, RUN_FILES)) {
+            passOverStrangers(path, source instanceof SystemReport, STRANGER_DEPTH);
             return;
         }
         // Only the name of one file makes this directory a history, so the user may expect the others to be checked.
@@ -138,6 +147,28 @@ final class HistoryFinder {
         } catch (IOException | UncheckedIOException e) {
             entries.add(unlisted(path));
         }
+    }
+
+    /** Notes what cannot be a part of the run or the report around it: another run, or a history file in a report. */
+    private void passOverStrangers(Path directory, boolean report, int depth) {
+        List<Path> children;
+        try {
+            children = DirectoryTree.entries(directory);
+        } catch (IOException | UncheckedIOException _) {
+            return; // A node's data may belong to another user.
+        }
+        for (Path child : children) {
+            if (holdsAny(child, WHOLE_RUN_FILES)
+                    || (report && NO_REPORT.matcher(child.toString()).find())) {
+                passedOver.add(child);
+            } else if (depth > 1 && !Files.isSymbolicLink(child)) {
+                passOverStrangers(child, report, depth - 1);
+            }
+        }
+    }
+
+    private static boolean holdsAny(Path directory, List<String> names) {
+        return Files.isDirectory(directory) && names.stream().anyMatch(name -> Files.exists(directory.resolve(name)));
     }
 
     /** Adds everything below a directory. What links lead to comes last, so that it keeps its own name if it has one. */

@@ -172,6 +172,19 @@ class CheckDirectoriesTest {
     }
 
     @Test
+    void namesARunInsideAnotherButNotTheKeysOfAJepsenStore() throws IOException {
+        file("one/history.json", VALID);
+        file("one/results.edn", "{}");
+        file("one/independent/0/history.edn", "");
+        file("one/independent/0/results.edn", "{}");
+        file("one/old/two/history.json", INVALID);
+        file("one/old/two/jepsen.log", "");
+
+        assertThat(verdicts(check("one")))
+                .containsExactly("valid one", "Overall valid: 1 valid; passed over 1 other path: one/old/two");
+    }
+
+    @Test
     void refusesTheSegmentsOfOneHistory() throws IOException {
         file("history/000000000000-000000000003.jsonl", VALID);
         file("history/000000000004.jsonl", VALID);

@@ -211,6 +211,14 @@ class ForeignHistoriesTest {
         assertThat(CommandRun.of("check", part).err())
                 .contains("specify the whole report: " + directory.resolve("a"))
                 .hasLineCount(1);
+
+        String stranger = file("a/more/other.jsonl", "");
+        assertThat(CommandRun.of("check", directory.resolve("a").toString()).out())
+                .contains("passed over 1 other path: " + stranger);
+        file("a/more/c/client-1/operations.json", request);
+        assertThat(CommandRun.of("check", directory.resolve("a").toString()).err())
+                .contains("contains another", "a/more/c/client-1/operations.json")
+                .hasLineCount(1);
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A report from etcd's robustness tests: a directory with one subdirectory per client, an archive of it, or a single
@@ -31,11 +32,12 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
 
     private static final Set<String> NAMES = Set.of("operations.json", "watch.json");
     private static final int HEADER_BYTES = 512;
+    private static final int MAX_DEPTH = 4;
 
     /**
      * Returns the report at this path, or empty if there is none.
      *
-     * @throws UsageException if the path holds only part of a report
+     * @throws UsageException if the path holds only part of a report, or a report with another one inside
      */
     static Optional<ReportFormat.Source> at(Path path) {
         try {
@@ -49,6 +51,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
                 return Optional.empty();
             }
             rejectPartialReport(path, files);
+            rejectInnerReport(path, files);
             return Optional.of(new EtcdReportFiles(path, files));
         } catch (IOException | UncheckedIOException e) {
             throw new UsageException(path + " cannot be read: " + e.getMessage());
@@ -82,6 +85,19 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
             return false; // The reader of histories reports it.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Rejects a report with another one inside, which nothing would check. */
+    private static void rejectInnerReport(Path path, List<Path> files) throws IOException {
+        try (Stream<Path> all = Files.walk(path, MAX_DEPTH)) {
+            Optional<Path> other = all.filter(file -> NAMES.contains(String.valueOf(file.getFileName())))
+                    .filter(file -> !files.contains(file) && hasReportHeader(file))
+                    .min(Comparator.naturalOrder());
+            if (other.isPresent()) {
+                throw new UsageException(path + " is an etcd robustness report and contains another, with "
+                        + other.get() + "; give each report a directory of its own");
+            }
         }
     }
 
