@@ -95,6 +95,7 @@ public final class Supervisor implements AutoCloseable {
     private final ScheduledExecutorService sampler =
             Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-load"));
     private final Set<Node> lostMembers = ConcurrentHashMap.newKeySet();
+    private final Map<Node, Exemption> removals = new ConcurrentHashMap<>();
 
     /** The nodes that have crashed and not been ready since, with the build that an upgrade had given them. */
     private final Map<Node, Optional<String>> crashed = new ConcurrentHashMap<>();
@@ -219,10 +220,11 @@ public final class Supervisor implements AutoCloseable {
         Optional<Exemption> exemption = exemptions.forExit(diagnosis);
         int attempt = member ? attempts.merge(node, exemption.isPresent() ? 0 : 1, Integer::sum) : 1;
         if (member && StopExemptions.explains(Hazard.MEMBERSHIP_CHANGE, diagnosis)) {
+            Optional<Exemption> removal = exemption.isPresent() ? Optional.empty() : exemptions.forAbsence(node);
+            Optional<Boolean> stillMember = removal.flatMap(_ -> isMember(node));
             // Without a quorum, there is no way to tell whether the removal took effect.
-            exemption = exemption.or(() -> exemptions
-                    .forAbsence(node)
-                    .filter(removal -> !isMember(node).orElse(false)));
+            exemption = exemption.or(() -> removal.filter(_ -> !stillMember.orElse(false)));
+            removal.filter(_ -> !stillMember.orElse(true)).ifPresent(confirmed -> removals.put(node, confirmed));
         }
         Optional<String> doubt = environmentProblem
                 .or(diagnosis::machineCause)
@@ -309,9 +311,18 @@ public final class Supervisor implements AutoCloseable {
         return lostMembers.contains(node);
     }
 
+    /** Returns whether the cluster has confirmed a node's removal, and nothing has added it since. */
+    private boolean isRemoved(Node node) {
+        return exemptions
+                .forAbsence(node)
+                .filter(removal -> removal.equals(removals.get(node)))
+                .isPresent();
+    }
+
     private void restart(Node node) {
         if (closed
                 || isLost(node)
+                || isRemoved(node) // it could only fail, in any way
                 || exemptions.exposed(node)
                 || attempts.getOrDefault(node, 0) >= MAX_ATTEMPTS
                 || !Lifecycle.of(system).restartsAfterCrash()) {

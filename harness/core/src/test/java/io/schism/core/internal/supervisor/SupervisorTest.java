@@ -391,6 +391,22 @@ class SupervisorTest {
     }
 
     @Test
+    void leavesARemovedNodeDownUntilItIsAddedBack() {
+        hazards.begin(1, Hazard.MEMBERSHIP_CHANGE, List.of(N2));
+        hazards.end(1, true);
+        cluster.remove(N2);
+        cluster.exit(N2, 0, false, "removed");
+
+        supervisor.restartDeadNodes();
+        assertThat(supervisor.allAlive(List.of(N2))).isFalse();
+
+        assertThat(recover(0, Duration.ZERO)).isEmpty();
+        cluster.panic(N2);
+        supervisor.restartDeadNodes();
+        assertThat(supervisor.allAlive(List.of(N2))).isTrue();
+    }
+
+    @Test
     void anIndeterminateRemovalDoesNotExcuseTheCrashOfAMember() {
         hazards.begin(1, Hazard.MEMBERSHIP_CHANGE, List.of(N2));
         hazards.end(1, true);
