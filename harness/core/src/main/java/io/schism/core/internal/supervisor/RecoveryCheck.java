@@ -129,7 +129,7 @@ public final class RecoveryCheck {
                 + Formats.duration(waited.toNanos()) + " after the other faults had ended, so \""
                 + unhealed.get(0).name() + "\" could not be healed";
         Optional<String> doubt = doubts.apartFromLoad(others, waited).or(() -> supervisor.load.starvation(start, now));
-        var _ = record(others, CLUSTER_NOT_READY, message, doubt);
+        var _ = record(now, others, CLUSTER_NOT_READY, message, doubt);
     }
 
     /** Returns whether these nodes are a running majority, and every member that a fault has added responds too. */
@@ -382,7 +382,7 @@ public final class RecoveryCheck {
 
     private String stalled(List<Node> nodes, List<Node> needed, String signature, String symptom, Duration duration) {
         String message = symptom + " within " + Formats.duration(duration.toNanos()) + " after healing";
-        return record(nodes, signature, message, doubts.of(nodes, needed, signature, duration));
+        return record(supervisor.now(), nodes, signature, message, doubts.of(nodes, needed, signature, duration));
     }
 
     /**
@@ -393,9 +393,14 @@ public final class RecoveryCheck {
      */
     boolean stalledInUpgrade(List<Node> nodes, Duration waited) {
         String when = " for " + Formats.duration(waited.toNanos()) + " during an upgrade";
+        long now = supervisor.now();
         if (nodes.isEmpty()) {
             var _ = record(
-                    nodes, CLUSTER_NOT_READY, "the cluster was not healthy" + when, Optional.of("each node served"));
+                    now,
+                    nodes,
+                    CLUSTER_NOT_READY,
+                    "the cluster was not healthy" + when,
+                    Optional.of("each node served"));
             return false;
         }
         Node first = nodes.stream()
@@ -410,13 +415,13 @@ public final class RecoveryCheck {
         String signature = 2 * nodes.size() < environment.nodes().size() ? NODE_NOT_READY : CLUSTER_NOT_READY;
         Optional<String> doubt = doubts.of(nodes, environment.nodes(), signature, waited);
         String message = Node.names(nodes) + " did not serve" + when + supervisor.describeBuild(first) + lastLine;
-        var _ = record(nodes, signature, message, doubt);
+        var _ = record(now, nodes, signature, message, doubt);
         return doubt.isEmpty();
     }
 
-    private String record(List<Node> nodes, String signature, String message, Optional<String> doubt) {
+    /** Records a stall that lasted until {@code now}. Resolving a doubt may have taken time since. */
+    private String record(long now, List<Node> nodes, String signature, String message, Optional<String> doubt) {
         reported = true;
-        long now = supervisor.now();
         if (doubt.isPresent()) {
             String inconclusive = message + ", but " + doubt.get();
             supervisor.incidents.add(new Incident.Inconclusive(now, signature, inconclusive));
