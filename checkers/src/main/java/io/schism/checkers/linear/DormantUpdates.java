@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DormantUpdates {
     /** The calls by their {@link #tokens}. */
-    private final Map<Object, List<Call>> byToken = new HashMap<>();
+    private final Map<Object, Set<Call>> byToken = new HashMap<>();
 
     /** The lengths of the tokens that are text. */
     private final BitSet lengths = new BitSet();
@@ -94,7 +94,7 @@ final class DormantUpdates {
 
     private void add(Call call) {
         for (Object token : tokens(call)) {
-            byToken.computeIfAbsent(token, any -> new ArrayList<>(1)).add(call);
+            byToken.computeIfAbsent(token, any -> HashSet.newHashSet(1)).add(call);
             if (token instanceof String text) {
                 lengths.set(text.length());
             }
@@ -103,7 +103,7 @@ final class DormantUpdates {
 
     private void remove(Call call) {
         for (Object token : tokens(call)) {
-            List<Call> calls = byToken.get(token);
+            Set<Call> calls = byToken.get(token);
             if (calls != null && calls.remove(call) && calls.isEmpty()) {
                 byToken.remove(token);
             }
@@ -138,13 +138,10 @@ final class DormantUpdates {
     }
 
     private void wake(Object token, List<Call> woken) {
-        List<Call> calls = byToken.remove(token);
+        Set<Call> calls = byToken.remove(token);
         if (calls != null) {
-            // A transaction that writes a value twice is listed twice.
-            for (Call call : calls.stream().distinct().toList()) {
-                remove(call);
-                woken.add(call);
-            }
+            calls.forEach(this::remove);
+            woken.addAll(calls);
         }
     }
 

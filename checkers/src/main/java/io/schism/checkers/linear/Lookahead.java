@@ -82,6 +82,7 @@ final class Lookahead {
     private int now;
     private int sight = Calls.NEVER;
     private int known = Calls.NEVER;
+    private int last = Calls.NEVER;
     private int horizon = -1;
 
     private Lookahead(
@@ -161,18 +162,22 @@ final class Lookahead {
 
     /** Returns whether the action leaves a state that depends on the order of earlier updates. */
     static boolean isNeededFor(Action action) {
-        return action instanceof TransactionAction || action instanceof RegisterAction.Append;
+        return action instanceof SkippableAction(Action optional)
+                ? isNeededFor(optional)
+                : action instanceof TransactionAction || action instanceof RegisterAction.Append;
     }
 
     /**
      * Limits what the lookahead may assume.
      *
      * @param sight the history index of the last completion that can make a configuration a dead end
-     * @param complete whether no other calls matter; if false, unknown calls may be invoked after {@code sight}
+     * @param complete whether the search ends for good at {@code sight}, so that later reads observe nothing; if false,
+     *     unknown calls may be invoked after it
      */
     void limit(int sight, boolean complete) {
         this.sight = sight;
         this.known = complete ? Calls.NEVER : sight;
+        this.last = complete ? sight : Calls.NEVER;
     }
 
     /** Returns the history index by which every dead end so far would have failed, or -1 if there was none. */
@@ -180,10 +185,11 @@ final class Lookahead {
         return horizon;
     }
 
-    /** Moves to the completion of a call. */
+    /** Moves to the completion of a call. A search that has paused there moves to it again. */
     void advance(int returning) {
         now = calls.returned(returning);
         unlinked.clear();
+        active.forEach(register -> register.active = false);
         active.clear();
         unreadCalls.clear();
         for (int i = 0; i < pending.reads.size(); i++) {
@@ -239,8 +245,8 @@ final class Lookahead {
     private void activate(int action) {
         unlinked.add(action);
         for (Target target : targets[action]) {
-            if (target.register.listedAt != now) {
-                target.register.listedAt = now;
+            if (!target.register.active) {
+                target.register.active = true;
                 target.register.advance(now);
                 active.add(target.register);
             }
@@ -250,7 +256,8 @@ final class Lookahead {
     private boolean isUnread(int action, int latest) {
         for (Target target : targets[action]) {
             target.register.advance(now);
-            if (target.access.update() != Update.NONE && !target.register.isUnread(target.access, latest, known)) {
+            if (target.access.update() != Update.NONE
+                    && !target.register.isUnread(target.access, latest, known, last)) {
                 return false;
             }
         }
@@ -301,7 +308,7 @@ final class Lookahead {
             if (has(configuration, use, false)) {
                 continue;
             }
-            boolean follows = use.invoked < deadline && use.access.canFollow(value);
+            boolean follows = use.invoked < deadline && use.neededFrom <= last && use.access.canFollow(value);
             boolean needsSource = use.access.reads() && !follows;
             if (needsSource && use.returned <= sight && !hasSource(register, use, configuration)) {
                 horizon = Math.max(horizon, use.returned);

@@ -60,7 +60,7 @@ final class Portfolio {
         for (long effort = first; ; effort *= 2) {
             SearchResult result = exact.advance(Calls.NEVER, effort);
             if (result != null) {
-                return exact.locate(result);
+                return exact.tryToLocate(result);
             }
             // HistoryCheck has tried the bounds on a queue.
             if (effort == first && initial instanceof Optional<?>) {
@@ -99,7 +99,7 @@ final class Portfolio {
             reusing = null;
             return null;
         }
-        return reusing == null || result == null ? null : reusing.locate(result);
+        return reusing == null || result == null ? null : reusing.tryToLocate(result);
     }
 
     /** Returns the history index before which all completions are known to be linearizable. */

@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.internal.model.RegisterAction;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Action.Effect;
 import io.schism.checkers.spi.check.BudgetMeter;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,8 +95,9 @@ final class Refutation {
             } else if (isAnchor(anchor)) {
                 nextAnchor += length / 4;
                 int end = lastCompletion(anchor, length);
-                SearchResult violation =
-                        end < verified ? null : search(anchor, end, past, Indeterminacy.EXACT, SEARCH_EFFORT_PER_CALL * length);
+                SearchResult violation = end < verified
+                        ? null
+                        : search(anchor, end, past, Indeterminacy.EXACT, SEARCH_EFFORT_PER_CALL * length);
                 if (violation != null) {
                     return violation;
                 }
@@ -119,16 +122,20 @@ final class Refutation {
 
     private @Nullable SearchResult search(int anchor, int end, BitSet omitted, Indeterminacy mode, long maxEffort) {
         meter.checkTime();
-        Assign assign = new Assign(Objects.requireNonNull(calls.actionOf(anchor).resultingState()));
+        Object state = Objects.requireNonNull(calls.actionOf(anchor).resultingState());
+        // The lookahead applies only if it knows every action.
+        Action assign = calls.actionOf(anchor) instanceof RegisterAction
+                ? new RegisterAction.Write(((Optional<?>) state).orElse(null))
+                : new Assign(state);
         Calls window = window(anchor, assign, end, omitted);
-        Search search = Search.start(UnobservedCalls.drop(window), assign.value, mode, meter.share(1));
+        Search search = Search.start(UnobservedCalls.drop(window), state, mode, meter.share(1));
         SearchResult result = search.advance(end, maxEffort);
         effort += SETUP_EFFORT_PER_CALL * window.size() + search.effort();
-        return result != null && result.isInvalid() ? result : null;
+        return result != null && result.isInvalid() ? search.tryToLocate(result) : null;
     }
 
     /** Builds a window, and adds the calls that returned before its anchor to {@code omitted}. */
-    private Calls window(int anchor, Assign assign, int end, BitSet omitted) {
+    private Calls window(int anchor, Action assign, int end, BitSet omitted) {
         List<Action> actions = new ArrayList<>();
         IntStream.Builder invoked = IntStream.builder();
         IntStream.Builder returned = IntStream.builder();
@@ -139,7 +146,7 @@ final class Refutation {
             if (calls.returned(call) < calls.invoked(anchor)) {
                 omitted.set(call);
             } else if (!overlaps || action.effect() != Effect.READS) {
-                actions.add(overlaps && action.effect() == Effect.CHANGES ? new Skippable(action) : action);
+                actions.add(overlaps && action.effect() == Effect.CHANGES ? new SkippableAction(action) : action);
                 invoked.add(calls.invoked(call));
                 returned.add(calls.returned(call));
             }
@@ -168,21 +175,6 @@ final class Refutation {
         @Override
         public List<Object> needs() {
             return List.of();
-        }
-    }
-
-    /** Applies an action, or has no effect. */
-    private record Skippable(Action action) implements Action {
-        @Override
-        public List<Object> after(Object state) {
-            List<Object> states = new ArrayList<>(action.after(state));
-            states.add(state);
-            return states;
-        }
-
-        @Override
-        public @Nullable List<Object> needs() {
-            return action.needs();
         }
     }
 }

@@ -37,6 +37,8 @@ record RegisterAccess(
                 List.of(new RegisterAccess(null, false, null, Update.OVERWRITE, write.value()));
             case RegisterAction.Append append ->
                 List.of(new RegisterAccess(null, false, null, Update.APPEND, append.text()));
+            // No rule of the lookahead relies on an append having taken effect.
+            case SkippableAction(RegisterAction.Append append) -> of(append);
             default -> null;
         };
     }

@@ -1,6 +1,7 @@
 package io.schism.checkers.linear;
 
 import io.schism.checkers.linear.RegisterAccess.Update;
+import io.schism.checkers.model.Action.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,10 @@ final class RegisterTimeline {
         final int invoked;
         final int returned;
         final RegisterAccess access;
+
+        /** The history index before which a search can leave the call out: a call that only reads helps no other. */
+        final int neededFrom;
+
         private @Nullable List<Use> sources;
 
         Use(Calls calls, int call, RegisterAccess access) {
@@ -29,6 +34,7 @@ final class RegisterTimeline {
             this.invoked = calls.invoked(call);
             this.returned = calls.returned(call);
             this.access = access;
+            this.neededFrom = calls.actionOf(call).effect() == Effect.READS ? returned : invoked;
         }
     }
 
@@ -38,8 +44,8 @@ final class RegisterTimeline {
     /** The pending ok uses and the next few, in invocation order. */
     final List<Use> upcoming = new ArrayList<>();
 
-    /** The completion for which the lookahead last listed this register. */
-    int listedAt = -1;
+    /** Whether the lookahead has listed this register as one that can change at the current completion. */
+    boolean active;
 
     /** The last completion whose call the lookahead found linked to this register. */
     int linkedAt = -1;
@@ -160,15 +166,16 @@ final class RegisterTimeline {
      * then only calls that are invoked before it returns can observe that.
      *
      * @param known the history index up to which no invocation is missing from the calls
+     * @param last the history index at which the search ends for good
      */
-    boolean isUnread(RegisterAccess update, int latest, int known) {
+    boolean isUnread(RegisterAccess update, int latest, int known, int last) {
         if (mayBeReadLate(update.written())) {
             return false;
         }
         int deadline = Calls.NEVER;
         int i = 0;
         for (Use use = remaining(i); use != null && use.invoked < deadline; use = remaining(++i)) {
-            if (i == MAX_SCANNED || use.access.canObserve(update)) {
+            if (i == MAX_SCANNED || (use.neededFrom <= last && use.access.canObserve(update))) {
                 return false;
             }
             if (use.invoked > latest) {

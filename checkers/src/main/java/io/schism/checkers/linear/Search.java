@@ -7,6 +7,7 @@ import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.carrotsearch.hppc.IntArrayList;
@@ -170,6 +171,16 @@ final class Search {
         return SearchResult.invalid(returns[low], early.states(), early.configurations());
     }
 
+    /** Like {@link #locate}, but if the budget runs out, the result stays invalid and names a call that is involved. */
+    SearchResult tryToLocate(SearchResult early) {
+        try {
+            return locate(early);
+        } catch (BudgetExceededException _) {
+            int horizon = Objects.requireNonNull(lookahead).horizon();
+            return SearchResult.invalidBecauseOf(calls, calls.returnedAt(horizon));
+        }
+    }
+
     /** Returns the work done so far, in comparisons of two configurations. Roughly proportional to the time taken. */
     long effort() {
         return current.comparisons() + next.comparisons() + work.comparisons() + EFFORT_PER_CONFIGURATION * explored;
@@ -182,7 +193,7 @@ final class Search {
 
     /**
      * Processes the completions up to and including the history index {@code end}. Returns null if the total
-     * {@link #effort} exceeds {@code maxEffort} first; a further call then continues the search.
+     * {@link #effort} exceeds {@code maxEffort} first; a further call with the same end then continues the search.
      */
     @Nullable SearchResult advance(int end, long maxEffort) {
         if (lookahead != null) {

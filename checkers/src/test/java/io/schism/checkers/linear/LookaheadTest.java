@@ -65,6 +65,10 @@ class LookaheadTest {
             assertThat(Search.run(calls, initial, meter).failing())
                     .as("seed %d", seed)
                     .isEqualTo(expected);
+            SearchResult refuted = seed % 4 == 0 ? new Refutation(calls, meter).sweep(0, 20_000) : null;
+            if (refuted != null) {
+                assertThat(expected).as("refutation, seed %d", seed).isBetween(0, refuted.failing());
+            }
             KeyCheck key = checkInWindows(calls, initial, random, meter);
             if (key.is(KeyCheck.Status.INVALID)) {
                 assertThat(key.violation().index()).as("seed %d", seed).isEqualTo(expected);
@@ -147,6 +151,70 @@ class LookaheadTest {
 
         assertThat(Linearizable.of(Models.named("kv")).check(history, BUDGET).verdict())
                 .isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
+    void keepsLookingAheadAtCompletionWhereItPaused() {
+        Search search = searchOf(concurrentAppends(0));
+        SearchResult result = null;
+        for (long effort = 1; result == null && effort < 100_000; effort *= 2) {
+            result = search.advance(Calls.NEVER, effort);
+        }
+
+        assertThat(result).extracting(SearchResult::verdict).isEqualTo(Verdict.VALID);
+    }
+
+    @Test
+    void locatesLostAppendWithoutTryingEverySubsetOfTheOthers() {
+        Calls calls = concurrentAppends(1);
+        Search search = searchOf(calls);
+        int read = calls.returned(calls.size() - 1);
+
+        assertThat(searchOf(calls).runUntil(read - 1, 10_000).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(search.locate(search.runUntil(Calls.NEVER, 100_000)).failing())
+                .isEqualTo(read);
+    }
+
+    @Test
+    void staysInvalidIfBudgetEndsBeforeViolationIsLocated() {
+        Calls calls = concurrentAppends(1);
+        Search search = searchOf(calls);
+        SearchResult early = search.runUntil(Calls.NEVER, 100_000);
+
+        Thread.currentThread().interrupt();
+        try {
+            assertThat(search.tryToLocate(early)).isEqualTo(SearchResult.invalidBecauseOf(calls, calls.size() - 1));
+        } finally {
+            Thread.interrupted();
+        }
+    }
+
+    @Test
+    void refutesWindowOfManyConcurrentAppendsAtItsRead() {
+        Calls calls = concurrentAppends(1);
+        int read = calls.size() - 1;
+
+        assertThat(new Refutation(calls, BudgetMeter.start(BUDGET)).endingWith(read, 0))
+                .extracting(SearchResult::failing)
+                .isEqualTo(calls.returned(read));
+    }
+
+    /** Returns 30 appends, of which a put overlaps the first three, and a read of them in reverse but for some lost ones. */
+    private static Calls concurrentAppends(int lost) {
+        StringBuilder lines = new StringBuilder("30 invoke put \"-\"\n");
+        StringBuilder text = new StringBuilder();
+        for (int client = 0; client < 30; client++) {
+            lines.append(client == 3 ? "30 ok put \"-\"\n" : "");
+            lines.append("%d invoke append \"<%d>\"\n".formatted(client, client));
+            text.insert(0, client >= 10 && client < 10 + lost ? "" : "<" + client + ">");
+        }
+        IntStream.range(0, 30).forEach(client -> lines.append("%d ok append \"<%d>\"\n".formatted(client, client)));
+        lines.append("30 invoke get null\n30 ok get \"-%s\"\n".formatted(text));
+        return DifferentialTest.calls(Models.named("kv"), Lines.history(lines.toString()));
+    }
+
+    private static Search searchOf(Calls calls) {
+        return Search.start(calls, Models.named("kv").initial(null), Indeterminacy.EXACT, BudgetMeter.start(BUDGET));
     }
 
     /** Generates a history with the given number of values or, for 0, with unique ones. */
