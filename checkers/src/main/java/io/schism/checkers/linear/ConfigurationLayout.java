@@ -121,7 +121,10 @@ final class ConfigurationLayout {
 
     /** Returns how many indeterminate calls with this action have taken effect in the configuration at the offset. */
     long spent(long[] configurations, int offset, int action) {
-        return countWord[action] < 0 ? 0 : (configurations[offset + countWord[action]] >>> countShift[action]) & ((1L << countWidth[action]) - 1);
+        return countWord[action] < 0
+                ? 0
+                : (configurations[offset + countWord[action]] >>> countShift[action])
+                        & ((1L << countWidth[action]) - 1);
     }
 
     /**

@@ -75,8 +75,8 @@ final class SetMonitor {
             meter.checkTime();
             Set<?> start = initial.contains(entry.getKey()) ? Set.of(entry.getKey()) : Set.of();
             int[] own = entry.getValue().toArray();
-            SearchResult result =
-                    Search.start(all.select(own), start, Indeterminacy.EXACT, meter.share(1)).runUntil(failing, Long.MAX_VALUE);
+            SearchResult result = Search.start(all.select(own), start, Indeterminacy.EXACT, meter.share(1))
+                    .runUntil(failing, Long.MAX_VALUE);
             explored += result.configurations();
             if (result.isInvalid()) {
                 failing = result.failing();
