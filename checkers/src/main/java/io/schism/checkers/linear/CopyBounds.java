@@ -43,6 +43,10 @@ final class CopyBounds {
     /** The walk ends at once if it has to change more calls than these, and one in this many. */
     private static final int FEW_CALLS = 16;
 
+    // A walk over a register is hopeless if more of its calls write repeated values than these, and one in this many.
+    private static final int FEW_WRITES = 64;
+    private static final int WRITES_DIVISOR = 8;
+
     private static final int MAX_CHOICES = 64;
     private static final int MAX_REFUTATIONS = 3;
 
@@ -77,6 +81,12 @@ final class CopyBounds {
         if (!without.isEmpty()) {
             return SearchResult.invalidBecauseOf(
                     calls, callsOf(without.getFirst()).toArray());
+        }
+        int repeated = copies.values().stream()
+                .mapToInt(value -> value.sources().size())
+                .sum();
+        if (copies.overwrite() && repeated > FEW_WRITES + calls.size() / WRITES_DIVISOR) {
+            return null;
         }
         copies.values().forEach(copies.overwrite() ? this::guessLatest : this::guessInOrder);
         List<SearchResult> violations = List.of();

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>the exact {@link Search}, which is exponential in the concurrent and the distinct indeterminate calls;
+ *   <li>its {@linkplain Indeterminacy#GREEDY greedy variant}, which proves only that calls are valid;
  *   <li>once, {@link CopyBounds}, which decides most registers in which few values repeat;
- *   <li>the search's {@linkplain Indeterminacy#GREEDY greedy variant}, which proves only that calls are valid;
- *   <li>once that has failed, the variant that {@linkplain Indeterminacy#REUSED reuses} indeterminate calls, which
+ *   <li>once the greedy search has failed, the variant that {@linkplain Indeterminacy#REUSED reuses} indeterminate calls, which
  *       proves only that they are invalid;
  *   <li>a {@link Refutation}, which does the same for short windows, and starts where the greedy search failed.
  * </ul>
@@ -62,13 +62,6 @@ final class Portfolio {
             if (result != null) {
                 return exact.tryToLocate(result);
             }
-            // HistoryCheck has tried the bounds on a queue.
-            if (effort == first && initial instanceof Optional<?>) {
-                result = CopyBounds.check(calls, initial, meter);
-                if (result != null) {
-                    return result;
-                }
-            }
             if (greedy == null && calls.distinctIndeterminate(Calls.NEVER) > 1) {
                 greedy = Search.start(calls, initial, Indeterminacy.GREEDY, meter.share(1));
             }
@@ -79,6 +72,10 @@ final class Portfolio {
                 if (result == null && Indeterminacy.canReuse(calls)) {
                     reusing = Search.start(calls, initial, Indeterminacy.REUSED, meter.share(1));
                 }
+            }
+            // HistoryCheck has tried the bounds on a queue.
+            if (result == null && effort == first && initial instanceof Optional<?>) {
+                result = CopyBounds.check(calls, initial, meter);
             }
             if (result == null) {
                 result = refuteByReuse(effort);
