@@ -46,8 +46,8 @@ import java.util.OptionalInt;
  * Explorer.of(new MyStore()).replay(Path.of("src/test/resources/lost-write.schedule"));
  * }</pre>
  *
- * <p>By default, it searches clusters of one to five voters for 60 s with a random seed, shrinks for up to 60 s, and
- * writes its runs under {@code target/schism}. A passing run prints its notes and old failures to standard output.
+ * <p>By default, it searches clusters of one to five voters with a random seed, for 60 s or until it has enough
+ * episodes. It shrinks for up to 60 s, and writes its runs under {@code target/schism}. A passing run prints its notes and old failures to standard output.
  * Not thread-safe.
  */
 public final class Explorer {
@@ -59,7 +59,7 @@ public final class Explorer {
     private Optional<String> against = Optional.empty();
     private SearchFocus focus = SearchFocus.NONE;
     private OptionalInt nodes = OptionalInt.empty();
-    private Duration timeLimit = Duration.ofSeconds(60);
+    private Optional<Duration> timeLimit = Optional.empty();
     private Duration shrinkLimit = Duration.ofSeconds(60);
     private long seed = new SecureRandom().nextInt(SEED_BOUND);
     private Jobs jobs = Jobs.of(Optional.empty());
@@ -137,7 +137,7 @@ public final class Explorer {
 
     /** Sets the duration of the search. At least one episode runs, and a changed build needs 10 to pass. */
     public Explorer timeLimit(Duration limit) {
-        timeLimit = limit;
+        timeLimit = Optional.of(limit);
         return this;
     }
 
@@ -184,7 +184,7 @@ public final class Explorer {
                     target(),
                     new Exploration.Options(
                             nodes,
-                            timeLimit,
+                            timeLimit.orElse(Exploration.DEFAULT_TIME_LIMIT),
                             shrinkLimit,
                             seed,
                             focus,
@@ -192,6 +192,9 @@ public final class Explorer {
                             Optional.empty()),
                     line -> {});
             exploration.useJobs(jobs);
+            if (timeLimit.isEmpty()) {
+                exploration.playNeededEpisodes();
+            }
             SearchOutcome result = exploration.execute();
             Optional<SavedSchedule> saved = result.reproducer();
             return requireValid(

@@ -50,8 +50,6 @@ public final class ExploreCommand extends LockStepCommand {
 
     private static final int SEED_BOUND = 1_000_000;
 
-    private static final Duration DEFAULT_TIME_LIMIT = Duration.ofSeconds(60);
-
     @Parameters(arity = "0..1", paramLabel = "FILE", description = "A YAML test file. Options override its keys.")
     private Optional<Path> file = Optional.empty();
 
@@ -88,7 +86,9 @@ public final class ExploreCommand extends LockStepCommand {
                 TestKey.NODES,
                 "Voters that each episode starts with (default: 1 to 5, sometimes with a learner).");
         TestOptions.add(
-                command, TestKey.TIME_LIMIT, "Duration of the search, such as 60 (seconds) or 5m (default: 60s).");
+                command,
+                TestKey.TIME_LIMIT,
+                "Duration of the search, such as 60 (seconds) or 5m (default: 60s, or until it has enough episodes).");
         TestOptions.add(command, TestKey.WORKLOAD, "Run only store or only append (default: both).");
         TestOptions.add(command, TestKey.SET, "A setting of the tested build, for every episode; repeatable.");
         Stream.of(
@@ -129,7 +129,7 @@ public final class ExploreCommand extends LockStepCommand {
     RunOutcome run() throws IOException {
         TestSpec test = test();
         Integer nodes = test.find(TestKey.NODES).orElse(null);
-        Duration timeLimit = test.find(TestKey.TIME_LIMIT).orElse(DEFAULT_TIME_LIMIT);
+        Duration timeLimit = test.find(TestKey.TIME_LIMIT).orElse(Exploration.DEFAULT_TIME_LIMIT);
         if (nodes != null && (nodes < 1 || nodes > ClusterShape.MAX_VOTERS)) {
             throw new UsageException("--nodes (" + nodes + ") must be from 1 to " + ClusterShape.MAX_VOTERS);
         }
@@ -163,6 +163,9 @@ public final class ExploreCommand extends LockStepCommand {
             exploration.useJobs(Jobs.of(jobs));
             if (keepsSettings) {
                 exploration.keepSettings();
+            }
+            if (!test.has(TestKey.TIME_LIMIT)) {
+                exploration.playNeededEpisodes();
             }
             try (Interrupts interrupts = Interrupts.handledBy(exploration::stop)) {
                 line.follow(exploration::status);

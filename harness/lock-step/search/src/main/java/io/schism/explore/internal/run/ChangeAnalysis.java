@@ -80,7 +80,7 @@ final class ChangeAnalysis {
         }
         code = CodeChange.between(reference.pool().servers(usual), pool.servers(usual), options.diff());
         guide = new ChangeGuide(code.size());
-        running = new Cutoff(() -> !progress.stopped());
+        running = progress.running();
         differences = new Differences(pool, reference);
         responses = new ResponseFindings(pool, reference, ordinals);
         gate = ResponseGate.of(

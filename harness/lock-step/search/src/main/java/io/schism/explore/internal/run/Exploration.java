@@ -61,6 +61,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #status} are thread-safe.
  */
 public final class Exploration {
+    /** The least time for a search whose user has set no limit. */
+    public static final Duration DEFAULT_TIME_LIMIT = Duration.ofSeconds(60);
+
     private final LockStepTarget target;
     private final Options options;
 
@@ -72,6 +75,7 @@ public final class Exploration {
     private Optional<String> sought = Optional.empty();
     private boolean seeksOld;
     private boolean keepsSettings;
+    private boolean softLimit;
     private Jobs jobs = Jobs.of(Optional.empty());
 
     /**
@@ -124,6 +128,11 @@ public final class Exploration {
         keepsSettings = true;
     }
 
+    /** Lets the search outlast its time limit until it has the episodes that it needs. Call this before {@link #execute}. */
+    public void playNeededEpisodes() {
+        softLimit = true;
+    }
+
     /** Ends the current phase soon, and skips the remaining ones. */
     public void stop() {
         progress.stop();
@@ -164,14 +173,15 @@ public final class Exploration {
         requireExtraSteps(pool, variants.usual());
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
         try (RunLock lock = RunLock.hold(run.path())) {
-            run.storeTest(options);
+            run.storeTest(options, softLimit);
             Optional<Reference> compared = Optional.ofNullable(reference)
                     .filter(other ->
                             !seeksOld && !(sought.isPresent() && other.build().unchanged()));
+            SearchLimit limit = new SearchLimit(options.timeLimit(), softLimit, System::nanoTime);
             InconclusiveEpisodes inconclusive = new InconclusiveEpisodes(
-                    pool, compared, run, progress, options.timeLimit().plus(options.shrinkLimit()));
+                    pool, compared, run, progress, limit.plus(options.shrinkLimit(), progress.running()));
             FailureSearch failures =
-                    new FailureSearch(target, options, pool, run, progress, inconclusive, sought, scope);
+                    new FailureSearch(target, options, pool, run, progress, limit, inconclusive, sought, scope);
             Optional<Problem> problem = Optional.empty();
             // Closing the pool frees the nodes' memory, which concluding may need.
             try (pool;

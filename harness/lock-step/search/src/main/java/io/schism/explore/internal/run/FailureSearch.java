@@ -53,6 +53,7 @@ final class FailureSearch {
     private final EpisodePool pool;
     private final LockStepRun run;
     private final SearchProgress progress;
+    private final SearchLimit limit;
     private final Optional<String> sought;
     private final SearchScope scope;
     private final Cutoff running;
@@ -81,6 +82,7 @@ final class FailureSearch {
             EpisodePool pool,
             LockStepRun run,
             SearchProgress progress,
+            SearchLimit limit,
             InconclusiveEpisodes inconclusive,
             Optional<String> sought,
             SearchScope scope) {
@@ -89,10 +91,11 @@ final class FailureSearch {
         this.pool = pool;
         this.run = run;
         this.progress = progress;
+        this.limit = limit;
         this.inconclusive = inconclusive;
         this.sought = sought;
         this.scope = scope;
-        running = new Cutoff(() -> !progress.stopped());
+        running = progress.running();
         confirmation = new Confirmation(pool, run, running);
     }
 
@@ -120,7 +123,7 @@ final class FailureSearch {
     /** Searches for a new failure. An old one must not hide it, so it ends no search. */
     void searchAgainst(Reference reference, RandomSearch search, SettingSpace variants) throws IOException {
         reference.open(options.voters().orElse(3));
-        Cutoff budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
+        Cutoff budget = limit.plus(options.shrinkLimit(), running);
         Catalog catalog =
                 new Catalog(target.system(), pool, reference, options.voters().isPresent());
         Diagnoser diagnoser = new Diagnoser(
@@ -200,6 +203,7 @@ final class FailureSearch {
                         target, pool, reference, fixes, run, progress, options.reference(), comparison::nextOrdinal));
                 change.get().attachTo(search);
                 scope.compareChange(search.openingLength());
+                progress.need(scope.minEpisodes());
             }
         }
     }
@@ -218,7 +222,7 @@ final class FailureSearch {
         Duration serialBefore = SerialTime.of(pool);
         Cutoff extended = extendedLimit();
         BooleanSupplier needsEpisodes = () -> progress.totals().episodes() == 0
-                || (sought.isEmpty() && scope.needsEpisodes() && extended.getAsBoolean());
+                || (sought.isEmpty() && scope.needsEpisodes() && (limit.isSoft() || extended.getAsBoolean()));
         try {
             return search.explore(
                     options.voters(),
@@ -233,6 +237,9 @@ final class FailureSearch {
 
     /** Counts an episode, and returns its violations that are sought and that the baseline does not accept. */
     private List<Occurrence> count(Episode episode) throws IOException {
+        if (scope.needsEpisodes()) {
+            limit.addNeededEpisode();
+        }
         progress.totals().add(episode);
         inconclusive.add(episode);
         if (episode.result().verdict() != Verdict.INVALID) {
@@ -333,14 +340,14 @@ final class FailureSearch {
     /** Old failures are all that a survey finds, so there they get the shrink limit. Otherwise, they get little time. */
     private List<Diagnoser.Cause> diagnose(
             List<FailureGroup> old, Diagnoser diagnoser, Reference reference, Cutoff budget) throws IOException {
-        Duration limit = reference.build().unchanged()
+        Duration time = reference.build().unchanged()
                 ? Collections.min(List.of(options.shrinkLimit(), options.timeLimit()))
                 : followUpLimit().dividedBy(2);
         return diagnoser.diagnose(
                 old,
                 progress.totals().episodes(),
-                budget.within(limit),
-                limit.dividedBy(3),
+                budget.within(time),
+                time.dividedBy(3),
                 anomaly -> progress.enter("shrinking " + anomaly));
     }
 
@@ -411,7 +418,7 @@ final class FailureSearch {
 
     /** Returns the time limit from now, extended by all of the shrink limit that the final replays can spare. */
     private Cutoff extendedLimit() {
-        return running.within(options.timeLimit().plus(shrinkShare(3)));
+        return limit.plus(shrinkShare(3), running);
     }
 
     /** Returns the time for shrinking each kind of result that does not fail the run. */

@@ -12,7 +12,6 @@ import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -109,19 +108,14 @@ public final class InconclusiveEpisodes {
     /**
      * Starts to watch the builds, which must be open before the first episode is added.
      *
-     * @param timeLimit the time from now after which episodes are only replayed, and no longer varied
+     * @param budget the time after which episodes are only replayed, and no longer varied
      */
     InconclusiveEpisodes(
-            EpisodePool pool,
-            Optional<Reference> reference,
-            LockStepRun run,
-            SearchProgress progress,
-            Duration timeLimit) {
+            EpisodePool pool, Optional<Reference> reference, LockStepRun run, SearchProgress progress, Cutoff budget) {
         this.run = run;
         this.progress = progress;
-        Cutoff running = new Cutoff(() -> !progress.stopped());
-        budget = running.within(timeLimit);
-        trials = new InconclusiveTrials(pool, reference, running);
+        this.budget = budget;
+        trials = new InconclusiveTrials(pool, reference, progress.running());
         pool.onStuck(ofTested::add);
         reference.ifPresent(build -> build.onStuck(ofReference::add));
     }

@@ -123,7 +123,7 @@ final class LockStepRun {
     }
 
     /** Stores the test that repeats a search. */
-    void storeTest(Exploration.Options search) {
+    void storeTest(Exploration.Options search, boolean softLimit) {
         ReferenceOptions reference = search.reference();
         directory.writeTest(info.test()
                 .with(TestKey.SET, reference.unshared(target.settings()))
@@ -137,7 +137,8 @@ final class LockStepRun {
                         TestKey.KEEP_SETTINGS, Optional.of(pool.keepsSettings()).filter(Boolean::booleanValue))
                 .with(TestKey.SYSTEM, info.system())
                 .withOptional(TestKey.NODES, search.voters().stream().boxed().findFirst())
-                .with(TestKey.TIME_LIMIT, search.timeLimit())
+                .withOptional(
+                        TestKey.TIME_LIMIT, Optional.of(search.timeLimit()).filter(_ -> !softLimit))
                 .with(TestKey.SEED, search.seed())
                 .withOptional(TestKey.WORKLOAD, search.focus().workload().map(EpisodeWorkload::id))
                 .withOptional(TestKey.AGAINST, reference.against())

@@ -2,6 +2,7 @@ package io.schism.explore.internal.run;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.lockstep.spi.engine.Cutoff;
 import java.util.function.Consumer;
 
 /** What a search is doing, and whether it may go on. Thread-safe. */
@@ -9,6 +10,7 @@ final class SearchProgress {
     private final Consumer<String> messages;
     private final SearchTotals totals = new SearchTotals();
     private volatile boolean stopped;
+    private volatile int needed;
     private volatile String phase = "starting";
 
     SearchProgress(Consumer<String> messages) {
@@ -35,8 +37,22 @@ final class SearchProgress {
         return stopped;
     }
 
+    /** Returns a cutoff that passes only if the search is stopped. */
+    Cutoff running() {
+        return new Cutoff(() -> !stopped);
+    }
+
+    /** Shows the episodes as a part of those that a verdict needs, until there are enough. */
+    void need(int episodes) {
+        needed = episodes;
+    }
+
     String describe() {
-        return phase + ": " + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step")
-                + ", " + Formats.count(totals.elections(), "election");
+        long played = totals.episodes();
+        String episodes = played < needed
+                ? Formats.count(played) + " of at least " + Formats.count(needed, "episode")
+                : Formats.count(played, "episode");
+        return phase + ": " + episodes + ", " + Formats.count(totals.steps(), "step") + ", "
+                + Formats.count(totals.elections(), "election");
     }
 }

@@ -91,6 +91,10 @@ final class SearchScope {
         minEpisodes = Math.max(MIN_FOR_CHANGE, opening + MIN_AFTER_OPENING);
     }
 
+    int minEpisodes() {
+        return minEpisodes;
+    }
+
     /** Records whether the episodes had disks, and used them. Call this after the last, while the pool is open. */
     void inspectDisks(EpisodePool pool) {
         Optional<Omission> bypass = bypassOf(pool, servers);

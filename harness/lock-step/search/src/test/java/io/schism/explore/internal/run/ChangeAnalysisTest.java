@@ -141,6 +141,21 @@ class ChangeAnalysisTest {
     }
 
     @Test
+    void aChangeWithoutATimeLimitGetsTheEpisodesThatItNeeds() throws IOException {
+        ReferenceOptions reference = ReferenceOptions.of(Optional.of("target/test-classes"), true);
+        Exploration.Options noTime = new Exploration.Options(
+                OptionalInt.of(1), Duration.ZERO, Duration.ZERO, 1, SearchFocus.NONE, reference, Optional.empty());
+        Exploration exploration = new Exploration(target("miscount"), noTime, line -> {});
+        exploration.playNeededEpisodes();
+
+        SearchOutcome result = exploration.execute();
+
+        assertThat(result.run().result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(result.statistics().totals().episodes()).isGreaterThanOrEqualTo(10);
+        assertThat(result.run().directory().resolve("test.yaml")).content().doesNotContain("time-limit");
+    }
+
+    @Test
     void anUnexpectedDifferenceEndsTheSearchAndBecomesItsReproducer() throws IOException {
         ReferenceOptions reference =
                 new ReferenceOptions(Optional.of("target/test-classes"), true, Map.of(), true, Optional.empty(), 1);

@@ -77,7 +77,7 @@ class InconclusiveEpisodesTest {
                     Optional.ofNullable(reference),
                     new LockStepRun(target, "explore", 0, pool, Map.of()),
                     progress,
-                    Duration.ofHours(1));
+                    progress.running().within(Duration.ofHours(1)));
             List<Episode> episodes = new ArrayList<>(Collections.nCopies(9, play("none", THREE_WRITES)));
             if (inReplay) {
                 pool.runFresh(SHAPE, THREE_WRITES);
