@@ -86,14 +86,17 @@ final class StallDoubts {
     }
 
     /**
-     * Gives nodes as long again as their stall has lasted. Load can hold up one node alone, because the proxy then
-     * takes long to relay what its leader has queued for it.
+     * Gives nodes as long again as their stall has lasted, to recover without a restart. Load can hold up one
+     * node alone, because the proxy then takes long to relay what its leader has queued for it.
      */
     private boolean recoverWithin(List<Node> nodes, Duration duration) {
-        return Polling.until(
+        long start = System.nanoTime();
+        boolean recovered = Polling.until(
                 Boolean::booleanValue,
                 () -> supervisor.ready(nodes, RecoveryCheck.PROBE_TIMEOUT).containsAll(nodes),
                 RecoveryCheck.RETRY_INTERVAL,
                 duration);
+        return recovered
+                && nodes.stream().noneMatch(node -> controls.processes().restartedAfter(node, start));
     }
 }

@@ -37,6 +37,9 @@ class ScriptedCluster implements Environment, ProcessControl, NetworkControl, Da
     /** The number of probes that {@link #N2} fails before it serves again. */
     final AtomicInteger slowProbes = new AtomicInteger();
 
+    /** Runs during the last of those. */
+    volatile Runnable onLastSlowProbe = () -> {};
+
     final Set<Node> removed = ConcurrentHashMap.newKeySet();
     final Set<Node> unstartable = ConcurrentHashMap.newKeySet();
     final Set<Node> withRestartPolicy = ConcurrentHashMap.newKeySet();
@@ -104,6 +107,9 @@ class ScriptedCluster implements Environment, ProcessControl, NetworkControl, Da
     public boolean ready(ClientContext context) {
         Node node = context.node();
         boolean slow = node.equals(N2) && slowProbes.getAndDecrement() > 0;
+        if (slow && slowProbes.get() == 0) {
+            onLastSlowProbe.run();
+        }
         return !slow && !dead.containsKey(node) && !hung.contains(node) && !removed.contains(node);
     }
 

@@ -463,9 +463,13 @@ class SupervisorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1, INVALID", "0.9, UNKNOWN"})
-    void overloadExplainsTheStallOfOneNodeThatThenRecoversByItself(double pressure, Verdict verdict) {
+    @CsvSource({"0.1, false, INVALID", "0.9, false, UNKNOWN", "0.9, true, INVALID"})
+    void overloadExplainsTheStallOfOneNodeThatThenRecoversByItself(
+            double pressure, boolean restarted, Verdict verdict) {
         recordLoad(pressure);
+        if (restarted) {
+            cluster.onLastSlowProbe = () -> cluster.controls.processes().restart(N2);
+        }
         cluster.slowProbes.set(2);
 
         var _ = new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun())
