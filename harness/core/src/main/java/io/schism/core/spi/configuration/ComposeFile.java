@@ -3,7 +3,6 @@ package io.schism.core.spi.configuration;
 import static io.schism.core.spi.configuration.Documents.at;
 import static io.schism.core.spi.configuration.Documents.hasKey;
 
-import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.UsageException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,7 +34,7 @@ final class ComposeFile {
     private final String program;
     private final Predicate<String> isOwnImage;
     private final Map<String, String> variables = new HashMap<>();
-    private long expanded;
+    private final ExpandedText expanded = new ExpandedText();
 
     ComposeFile(Map<?, ?> file, ReferencedFiles files, String program, Predicate<String> isOwnImage) {
         this.file = file;
@@ -102,8 +101,7 @@ final class ComposeFile {
     private String expand(String text) {
         return VARIABLE.matcher(text).replaceAll(found -> {
             String value = valueOf(found).orElse(found.group());
-            expanded += value.length();
-            ConfigurationParser.require(InputLimit.ALIASED_LENGTH, expanded);
+            expanded.add(value);
             return Matcher.quoteReplacement(value);
         });
     }

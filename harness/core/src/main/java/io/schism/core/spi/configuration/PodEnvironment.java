@@ -4,7 +4,6 @@ import static io.schism.base.spi.input.YamlText.text;
 import static io.schism.core.spi.configuration.Documents.at;
 import static io.schism.core.spi.configuration.Documents.items;
 
-import io.schism.base.spi.text.InputLimit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -25,7 +24,7 @@ final class PodEnvironment {
     private final Map<String, Variable> variables = new LinkedHashMap<>();
     private final List<String> missing = new ArrayList<>();
     private final Set<String> missingValues = new LinkedHashSet<>();
-    private long expanded;
+    private final ExpandedText expanded = new ExpandedText();
 
     /** A later source wins, and {@code env} wins against {@code envFrom}. */
     PodEnvironment(Map<?, ?> container, String namespace, ConfigMaps configMaps) {
@@ -81,8 +80,7 @@ final class PodEnvironment {
                             .map(Variable::value)
                             .filter(known -> !known.equals(ConfigMaps.UNKNOWN))
                             .orElse(reference.group());
-            expanded += value.length();
-            ConfigurationParser.require(InputLimit.ALIASED_LENGTH, expanded);
+            expanded.add(value);
             return Matcher.quoteReplacement(value);
         });
     }

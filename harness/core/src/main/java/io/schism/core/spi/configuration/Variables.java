@@ -1,7 +1,6 @@
 package io.schism.core.spi.configuration;
 
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
-import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.configuration.Section.Entry;
 import java.util.HashSet;
@@ -29,7 +28,7 @@ final class Variables {
     private final Set<String> holders = new HashSet<>();
     private final Set<String> used = new HashSet<>();
     private final Set<String> inValuesOfFlags = new HashSet<>();
-    private long expanded;
+    private final ExpandedText expanded = new ExpandedText();
 
     /** The variables that Compose takes from its host before a shell sees the command that is being read. */
     private Set<String> ofHost = Set.of();
@@ -173,8 +172,7 @@ final class Variables {
                 .filter(_ -> section.isFinal());
         value.ifPresent(text -> {
             used.add(name);
-            expanded += text.length();
-            ConfigurationParser.require(InputLimit.ALIASED_LENGTH, expanded);
+            expanded.add(text);
         });
         return value;
     }

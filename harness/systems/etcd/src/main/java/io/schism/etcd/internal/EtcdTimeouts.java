@@ -90,7 +90,7 @@ final class EtcdTimeouts implements IndexedLogParser, ConfigurationImport {
     };
 
     private static final List<String> START_STEPS = List.of(
-            "starting an etcd server",
+            StartupSettings.MESSAGE,
             "embed: name = ",
             "starting local member",
             "starting member ",

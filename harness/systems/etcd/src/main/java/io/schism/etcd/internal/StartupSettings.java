@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Gives a member's flags, and the settings that it logs at its start, the same names and units. */
 final class StartupSettings {
-    private static final String MESSAGE = "starting an etcd server";
+    static final String MESSAGE = "starting an etcd server";
     private static final String GATES = "feature-gates";
     private static final String RETENTION = "auto-compaction-retention";
 

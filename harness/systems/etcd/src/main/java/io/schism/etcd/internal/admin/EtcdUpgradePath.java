@@ -61,8 +61,7 @@ public final class EtcdUpgradePath {
         List<RejectedFlag> rejected = new ArrayList<>();
         Set<String> omitted = new TreeSet<>();
         for (EtcdRelease release : List.of(to, from)) {
-            List<EtcdArgument> passed =
-                    new ArrayList<>(EtcdArgument.parse(EtcdFlags.ofSettings(release.version(), settings)));
+            List<EtcdArgument> passed = new ArrayList<>(passedTo(release, settings));
             List<EtcdArgument> unusable = rejected(passed, release);
             unusable.forEach(flag -> omitted.add(flag.name()));
             passed.removeAll(unusable);
@@ -78,9 +77,8 @@ public final class EtcdUpgradePath {
 
     /** Returns why members with these settings would not start on a release. Runs it if they have flags of their own. */
     static Optional<String> refusal(EtcdRelease release, Settings settings) {
-        List<EtcdArgument> unusable = EtcdFlags.asWritten(settings).isEmpty()
-                ? List.of()
-                : rejected(EtcdArgument.parse(EtcdFlags.ofSettings(release.version(), settings)), release);
+        List<EtcdArgument> unusable =
+                EtcdFlags.asWritten(settings).isEmpty() ? List.of() : rejected(passedTo(release, settings), release);
         return unusable.isEmpty()
                 ? Optional.empty()
                 : Optional.of("etcd " + release.version().text() + " rejects "
@@ -101,6 +99,10 @@ public final class EtcdUpgradePath {
                 .filter(other -> passed.stream().anyMatch(each -> each.name().equals(other.name())))
                 .map(EtcdArgument::label)
                 .orElse("");
+    }
+
+    private static List<EtcdArgument> passedTo(EtcdRelease release, Settings settings) {
+        return EtcdArgument.parse(EtcdFlags.ofSettings(release.version(), settings));
     }
 
     private static String withGiven(Set<String> omitted, Settings settings) {

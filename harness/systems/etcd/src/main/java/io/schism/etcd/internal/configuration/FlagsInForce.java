@@ -30,8 +30,6 @@ final class FlagsInForce {
     private static final Set<String> ALWAYS =
             Set.of("heartbeat-interval", "election-timeout", "snapshot-count", "pre-vote", "unsafe-no-fsync");
 
-    private static final EtcdVersion FIRST_WITH_CATCH_UP = new EtcdVersion(3, 5, "3.5.14");
-
     private final Server server;
     private final EtcdVersion version;
     private final Set<String> documented;
@@ -135,7 +133,7 @@ final class FlagsInForce {
         String name = flag.name();
         if (name.equals(MemberFlags.CATCH_UP) && !version.atLeast(3, 6)) {
             // Its file has had the key for longer than its command line the flag, which the help lacks.
-            return version.compareTo(FIRST_WITH_CATCH_UP) >= 0;
+            return EtcdFlags.hasCatchUpEntries(version);
         }
         return documented.contains(name)
                 || ALWAYS.contains(name)

@@ -60,6 +60,11 @@ public final class EtcdFlags {
 
     private EtcdFlags() {}
 
+    /** Returns whether a release can be told how many entries to keep for slow followers. */
+    public static boolean hasCatchUpEntries(EtcdVersion version) {
+        return version.compareTo(FIRST_WITH_CATCH_UP) >= 0;
+    }
+
     /**
      * Returns all flags of a member.
      *
@@ -96,8 +101,7 @@ public final class EtcdFlags {
             flags.add("--snapshot-count=" + settings.get(EtcdSettings.SNAPSHOT_THRESHOLD));
         }
         String catchUpEntries = settings.text(EtcdSettings.CATCH_UP_ENTRIES);
-        if (!catchUpEntries.equals(EtcdSettings.CATCH_UP_ENTRIES.defaultValue())
-                && version.compareTo(FIRST_WITH_CATCH_UP) >= 0) {
+        if (!catchUpEntries.equals(EtcdSettings.CATCH_UP_ENTRIES.defaultValue()) && hasCatchUpEntries(version)) {
             flags.add(translate(version, "--snapshot-catchup-entries=" + catchUpEntries));
         }
         if (version.atLeast(3, 6)

@@ -66,12 +66,14 @@ public final class KraftImport {
     private final ControllerFile file;
     private final KnownProperties known;
     private final Map<String, String> given;
+    private final boolean pluginsRun;
 
     /** Takes the release under test, and the values of {@code --set}. */
     public KraftImport(ControllerFile file, KnownProperties known, Map<String, String> given) {
         this.file = file;
         this.known = known;
         this.given = Map.copyOf(given);
+        pluginsRun = canRunPlugins();
     }
 
     /** Returns whether a property is neither a name, an address or a directory, nor one that no run can have. */
@@ -219,17 +221,17 @@ public final class KraftImport {
                 return reason;
             }
         }
-        if (namesPlugin(key) && !pluginsRun()) {
+        if (namesPlugin(key) && !pluginsRun) {
             return Optional.of("a plug-in may need the dropped properties");
         }
         return Optional.of("no property of Kafka " + known.version())
-                .filter(_ -> !known.reads(settingFor(key)) && !(key.name().contains(".") && pluginsRun()));
+                .filter(_ -> !known.reads(settingFor(key)) && !(key.name().contains(".") && pluginsRun));
     }
 
     private Optional<String> authorizerReason() {
         Optional<Assignment> authorizer = file.find(AUTHORIZER);
         if (authorizer
-                .filter(key -> ownReason(key).isPresent() || (namesPlugin(key) && !pluginsRun()))
+                .filter(key -> ownReason(key).isPresent() || (namesPlugin(key) && !pluginsRun))
                 .isPresent()) {
             return Optional.of("part of the authorizer, which the run lacks");
         }
@@ -243,7 +245,7 @@ public final class KraftImport {
     }
 
     /** Nothing tells whose a property is that Kafka does not read, so the plug-ins run with all of those, or not at all. */
-    private boolean pluginsRun() {
+    private boolean canRunPlugins() {
         return file.keys().stream()
                         .anyMatch(key -> namesPlugin(key) && ownReason(key).isEmpty())
                 && file.keys().stream()
