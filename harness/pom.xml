@@ -13,6 +13,7 @@
 
   <modules>
     <module>api</module>
+    <module>application</module>
     <module>libraries/grpc</module>
     <module>libraries/maven</module>
     <module>libraries/wire</module>

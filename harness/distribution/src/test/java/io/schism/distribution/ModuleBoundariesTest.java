@@ -22,14 +22,14 @@ class ModuleBoundariesTest {
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>.*?</dependency>");
 
     @ParameterizedTest
-    @ValueSource(strings = {"api", "core", "cli", "tools/nightly"})
+    @ValueSource(strings = {"api", "application", "core", "cli", "tools/nightly"})
     void doesNotCompareEnvironmentNames(String module) throws IOException {
         assertThat(linesMatching(HARNESS.resolve(module).resolve("src/main"), "\"(docker|ssh)\"|equals\\(\"local\""))
                 .isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"api", "core", "cli"})
+    @ValueSource(strings = {"api", "application", "core", "cli"})
     void doesNotDependOnAnEnvironmentOrSystem(String module) throws IOException {
         assertThat(dependencies(HARNESS.resolve(module).resolve("pom.xml")))
                 .isNotEmpty()

@@ -21,6 +21,10 @@ class PackageLayoutTest {
     private static final Pattern PUBLIC = Pattern.compile("(?m)^public ");
     private static final Pattern EXTENSIBLE = Pattern.compile("(?m)^public (interface|(abstract )?class) ");
 
+    /** The packages of the module {@code application}, whose names belong to the API. */
+    private static final Pattern APPLICATION =
+            Pattern.compile("io\\.schism\\.api\\.(application|spi\\.application|workload)");
+
     private static final List<Source> SOURCES = new ArrayList<>();
 
     private record Source(String module, boolean main, String packageName, String name, String text) {
@@ -33,6 +37,12 @@ class PackageLayoutTest {
                     && !packageName.contains(".internal")
                     && !shared()
                     && PUBLIC.matcher(text).find();
+        }
+
+        boolean isInItsModule() {
+            return APPLICATION.matcher(packageName).matches()
+                    ? module.equals("application")
+                    : (packageName + ".").startsWith("io.schism." + module.replace("-", "") + ".");
         }
 
         @Override
@@ -71,13 +81,12 @@ class PackageLayoutTest {
     void packagesAreNamedAfterTheirModule() {
         assertThat(SOURCES.stream()
                         .filter(source -> !source.module().equals("it"))
-                        .filter(source -> !(source.packageName() + ".")
-                                .startsWith("io.schism." + source.module().replace("-", "") + ".")))
+                        .filter(source -> !source.isInItsModule()))
                 .isEmpty();
     }
 
     @Test
-    void typesThatUsersExtendAreInTheApiOrAModuleBelowIt() {
+    void typesThatUsersExtendAreInNoPlugin() {
         assertThat(SOURCES.stream()
                         .filter(source -> source.exported()
                                 && EXTENSIBLE.matcher(source.text()).find())
@@ -89,6 +98,7 @@ class PackageLayoutTest {
                         .distinct())
                 .isSubsetOf(
                         "api",
+                        "application",
                         "base",
                         "checkers",
                         "nemesis",
@@ -104,6 +114,7 @@ class PackageLayoutTest {
         assertThat(SOURCES.stream().filter(Source::exported).map(Source::module).distinct())
                 .isSubsetOf(
                         "api",
+                        "application",
                         "base",
                         "checkers",
                         "nemesis",

@@ -2,9 +2,8 @@ package io.schism.api.process;
 
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.NotAppliedException;
-import io.schism.api.spi.application.ApplicationProvider;
-import io.schism.api.spi.application.ApplicationSession;
 import io.schism.api.spi.process.LibraryBuild;
+import io.schism.api.spi.system.OwnSessions;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Packaged;
@@ -66,14 +65,14 @@ public abstract class StateMachineCluster extends ProcessCluster implements Pack
     @Override
     public final Session connect(ClientContext context) {
         Transport transport = transport(context.address(), context.timeout());
-        return this instanceof ApplicationProvider
-                ? new ApplicationSession(transport)
+        return this instanceof OwnSessions own
+                ? own.session(transport)
                 : new StateMachineClient(context.node().name(), transport);
     }
 
     @Override
     public final Set<Class<?>> capabilities() {
-        return this instanceof ApplicationProvider ? ApplicationSession.CAPABILITIES : StateMachineClient.CAPABILITIES;
+        return this instanceof OwnSessions own ? own.sessionCapabilities() : StateMachineClient.CAPABILITIES;
     }
 
     /** Returns a client without operations. Workloads use the typed capabilities of {@link #connect} instead. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Guarantees;
-import io.schism.api.workload.ModelWorkload;
 import io.schism.base.InputException;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.KeyValue;
@@ -60,15 +59,12 @@ class ClientWorkloadsTest {
 
     @Test
     void offersOnlyTheDeclaredWorkloadsInOrder() {
-        ModelWorkload<ClusterClient, Integer> own = ModelWorkload.of("mine", 0, ClusterClient.class)
-                .read("get", (client, key) -> client.invoke("get", List.of()), state -> state);
-        ClientWorkloads declared =
-                declaring(Guarantees.of("bank").and("append", "read-committed").and(own));
+        ClientWorkloads declared = declaring(Guarantees.of("bank").and("append", "read-committed"));
 
-        assertThat(declared.workloads()).extracting(SessionWorkload::name).containsExactly("bank", "append", "mine");
+        assertThat(declared.workloads()).extracting(SessionWorkload::name).containsExactly("bank", "append");
         assertThat(declared.nightlyWorkloads())
                 .extracting(SessionWorkload::name)
-                .containsExactly("bank", "append", "mine");
+                .containsExactly("bank", "append");
     }
 
     @Test

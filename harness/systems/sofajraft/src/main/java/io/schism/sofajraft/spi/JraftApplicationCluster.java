@@ -6,20 +6,25 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.application.ApplicationSession;
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.api.spi.system.OwnSessions;
+import io.schism.statemachine.Transport;
 import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.client.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /** The system whose nodes run a user's application. */
-final class JraftApplicationCluster extends JraftCluster implements ApplicationProvider {
+final class JraftApplicationCluster extends JraftCluster implements ApplicationProvider, OwnSessions {
     private final Application<?> application;
     private final Map<Map<String, String>, Path> filesBySettings = new ConcurrentHashMap<>();
 
@@ -40,6 +45,16 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
     @Override
     public String name() {
         return application.name();
+    }
+
+    @Override
+    public Session session(Transport transport) {
+        return new ApplicationSession(transport);
+    }
+
+    @Override
+    public Set<Class<?>> sessionCapabilities() {
+        return ApplicationSession.CAPABILITIES;
     }
 
     @Override

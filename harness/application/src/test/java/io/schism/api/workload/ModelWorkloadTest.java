@@ -3,7 +3,10 @@ package io.schism.api.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.api.cluster.ClusterClient;
+import io.schism.api.cluster.Guarantees;
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.ClientContext;
 import io.schism.base.InputException;
 import io.schism.checkers.Anomaly;
@@ -120,6 +123,19 @@ class ModelWorkloadTest {
         assertThat(problems(accounts(bug).independentKeys()))
                 .extracting(CheckResult::verdict)
                 .isEqualTo(bug == Bug.NONE ? List.of() : List.of(Verdict.INVALID));
+    }
+
+    @Test
+    void isOfferedAmongTheDeclaredWorkloads() {
+        ModelWorkload<ClusterClient, Integer> own = ModelWorkload.of("mine", 0, ClusterClient.class)
+                .read("get", (client, key) -> client.invoke("get", List.of()), state -> state);
+        ClientWorkloads declared = new ClientWorkloads(
+                Set.of(ClusterClient.class), Guarantees.of("bank").and(own));
+
+        assertThat(declared.workloads()).extracting(SessionWorkload::name).containsExactly("bank", "mine");
+        assertThat(declared.nightlyWorkloads())
+                .extracting(SessionWorkload::name)
+                .containsExactly("bank", "mine");
     }
 
     @Test
