@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -373,7 +372,7 @@ public final class Application<S> implements Serializable {
         String description;
         boolean opaque = false;
         if (describe != null) {
-            description = StateFields.label(call("describeRequests", () -> describe.describe(name, payload.bytes())));
+            description = FieldReader.label(call("describeRequests", () -> describe.describe(name, payload.bytes())));
         } else if (message instanceof CharSequence || payload.isPrintable()) {
             description = "";
         } else if (FieldReader.isProtobufMessage(message)) {
@@ -383,7 +382,7 @@ public final class Application<S> implements Serializable {
                     + (drawn.isEmpty() ? "" : " drawn from " + String.join(", ", drawn));
             opaque = true;
         }
-        return new ApplicationRequest(name, StateFields.abbreviate(description), payload, opaque);
+        return new ApplicationRequest(name, Excerpts.abbreviate(description), payload, opaque);
     }
 
     private Payload encode(String request, @Nullable Object message) {
@@ -425,7 +424,7 @@ public final class Application<S> implements Serializable {
     }
 
     private FieldReader reader(Path data) {
-        return new FieldReader(ignored, Optional.of(new FieldReader.Host(library, data)));
+        return new FieldReader(ignored, Optional.of(new FieldReader.Host(library::owns, library::isIdentifier, data)));
     }
 
     /** Returns the description of the first invariant that does not hold. */
@@ -483,7 +482,7 @@ public final class Application<S> implements Serializable {
         Object decoded = call(
                 "decodeResponses",
                 () -> decoder.apply(request, response.payload().bytes()));
-        return StateFields.of(decoded, ignored);
+        return FieldReader.readPlain(decoded, ignored);
     }
 
     private static <T> T call(String function, Callable<T> userCode) {
@@ -493,17 +492,9 @@ public final class Application<S> implements Serializable {
             throw e;
         } catch (Exception | AssertionError | LinkageError e) {
             throw new UsageException(
-                    Linkage.explain(e).orElseGet(() -> function + " threw " + describe(e) + "; fix it in the test"), e);
+                    Linkage.explain(e)
+                            .orElseGet(() -> function + " threw " + Excerpts.describe(e) + "; fix it in the test"),
+                    e);
         }
-    }
-
-    /** Returns an exception in one line, with its first frame outside the JDK. */
-    static String describe(Throwable thrown) {
-        return StateFields.abbreviate(thrown.toString())
-                + Arrays.stream(thrown.getStackTrace())
-                        .filter(frame -> !String.valueOf(frame.getModuleName()).startsWith("java."))
-                        .findFirst()
-                        .map(frame -> " at " + frame.getFileName() + ":" + frame.getLineNumber())
-                        .orElse("");
     }
 }

@@ -17,6 +17,6 @@ public record ApplicationRequest(String name, String description, Payload payloa
     /** Returns the request as a call, such as {@code deposit("deposit alice 3")}. */
     public String describe() {
         boolean quoted = description.isEmpty() && !payload.equals(Payload.EMPTY);
-        return name + "(" + (quoted ? '"' + StateFields.abbreviate(payload.describe()) + '"' : description) + ")";
+        return name + "(" + (quoted ? '"' + Excerpts.abbreviate(payload.describe()) + '"' : description) + ")";
     }
 }

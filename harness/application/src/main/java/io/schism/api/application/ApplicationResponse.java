@@ -20,7 +20,7 @@ public record ApplicationResponse(boolean error, Payload payload) {
 
     /** Returns the response in one line, abbreviated if it is long. */
     public String describe() {
-        String text = StateFields.abbreviate(payload.describe());
+        String text = Excerpts.abbreviate(payload.describe());
         return error ? "an error (" + text + ")" : '"' + text + '"';
     }
 }

@@ -1,6 +1,5 @@
 package io.schism.api.application;
 
-import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.CasePlayer.Outcome;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.base.spi.thread.Deadline;
@@ -156,7 +155,7 @@ final class CasePipeline implements AutoCloseable {
      * @param casesLeft how many cases the search may still need
      * @param timeLeft how long it may still take
      * @param isNew tells whether an outcome has a failure that no earlier one had
-     * @throws UsageException or {@link Instance.Unsupported} if the case cannot run, even alone
+     * @throws UsageException or {@link CheckStopped} if the case cannot run, even alone
      */
     Result take(long casesLeft, Duration timeLeft, Predicate<Outcome> isNew) {
         if (unfit.isDone()) {
@@ -229,7 +228,7 @@ final class CasePipeline implements AutoCloseable {
     private Result explain(TestCase testCase, CaseWorker.NotPassed lost) {
         Result result = alone(testCase);
         if (result.outcome().failures().isEmpty()) {
-            throw new Instance.Unsupported(
+            throw new CheckStopped(
                     "a case passed in the test's JVM, but did not end in another (" + lost.getMessage()
                             + "); run the check again, or use .check().threads(1)",
                     lost);
@@ -238,7 +237,7 @@ final class CasePipeline implements AutoCloseable {
     }
 
     private Result alone(TestCase testCase) {
-        Outcome outcome = players.get(0).play(testCase, Depth.SCREEN, excluded);
+        Outcome outcome = players.get(0).play(testCase, CaseDepth.SCREEN, excluded);
         casesInWindow = outcome.failures().isEmpty() ? casesInWindow + 1 : 0;
         return new Result(testCase, outcome);
     }
@@ -283,7 +282,7 @@ final class CasePipeline implements AutoCloseable {
                 .forEach(this::dispatch);
         for (CasePlayer player : active) {
             var _ = DaemonThread.start(
-                    "schism-cases", () -> serve(queue, next -> player.play(next.testCase, Depth.SCREEN, excluded)));
+                    "schism-cases", () -> serve(queue, next -> player.play(next.testCase, CaseDepth.SCREEN, excluded)));
         }
         return queue;
     }

@@ -24,14 +24,6 @@ final class CasePlayer implements AutoCloseable {
     private final Watchdog watchdog;
     private final Path scratch;
 
-    /** How much of a case is compared. Starting instances and reading their fields take most of the time. */
-    enum Depth {
-        /** Compares the follower with the leader: every response, and the state after a load and at the end. */
-        SCREEN,
-        /** Compares both with the reference, after every entry or batch. This shows which of them is wrong. */
-        DIAGNOSE
-    }
-
     /** A failure, the replica that had it, and the steps that were not skipped. */
     record Counterexample(ReplicaFailure failure, ReplicaPath replica, TestCase testCase) {}
 
@@ -84,17 +76,17 @@ final class CasePlayer implements AutoCloseable {
      *
      * @param excluded the paths in the state that are not compared
      */
-    Outcome play(TestCase testCase, Depth depth, Set<String> excluded) {
+    Outcome play(TestCase testCase, CaseDepth depth, Set<String> excluded) {
         return inScratch(home -> play(testCase, setUp, depth, excluded, home));
     }
 
     /** Plays a case without the set-up commands, and compares everything. */
     Outcome playBare(TestCase testCase) {
-        return inScratch(home -> play(testCase, List.of(), Depth.DIAGNOSE, Set.of(), home));
+        return inScratch(home -> play(testCase, List.of(), CaseDepth.DIAGNOSE, Set.of(), home));
     }
 
     private Outcome play(
-            TestCase testCase, List<ApplicationRequest> commands, Depth depth, Set<String> excluded, Path home)
+            TestCase testCase, List<ApplicationRequest> commands, CaseDepth depth, Set<String> excluded, Path home)
             throws IOException {
         CheckCounts counts = new CheckCounts();
         PathChecker ofLeader = new PathChecker(application, ReplicaPath.LEADER, counts, excluded);
@@ -103,7 +95,7 @@ final class CasePlayer implements AutoCloseable {
         List<CaseStep> successful = List.of();
         Optional<ReferenceLog> log = Optional.empty();
         try (Instance<?> leader = instances.create(LeaderRun.NODE, home.resolve("leader"), watchdog);
-                Instance<?> reference = depth == Depth.DIAGNOSE
+                Instance<?> reference = depth == CaseDepth.DIAGNOSE
                         ? instances.create(LeaderRun.NODE, home.resolve("reference"), watchdog)
                         : null) {
             LeaderRun run = new LeaderRun(application, leader, Optional.ofNullable(reference), ofLeader);

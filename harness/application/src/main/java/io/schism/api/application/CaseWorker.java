@@ -1,6 +1,5 @@
 package io.schism.api.application;
 
-import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.CasePlayer.Outcome;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.jvm.ChildJvm;
@@ -209,7 +208,7 @@ final class CaseWorker implements AutoCloseable {
 
         @Override
         public void exited(String reason) {
-            responses.add(new Failed("a worker JVM " + StateFields.abbreviate(reason), true));
+            responses.add(new Failed("a worker JVM " + Excerpts.abbreviate(reason), true));
         }
     }
 
@@ -256,7 +255,7 @@ final class CaseWorker implements AutoCloseable {
             OptionalLong focus = request.focus() == null ? OptionalLong.empty() : OptionalLong.of(request.focus());
             Outcome outcome;
             try {
-                outcome = player.play(new TestCase(request.path(), focus, request.steps()), Depth.SCREEN, excluded);
+                outcome = player.play(new TestCase(request.path(), focus, request.steps()), CaseDepth.SCREEN, excluded);
             } catch (RuntimeException e) {
                 return new Failed(String.valueOf(e.getMessage()), player.abandoned());
             }

@@ -104,7 +104,7 @@ public final class Choices {
         SortedMap<String, T> byLabel = new TreeMap<>();
         List<String> labels = new ArrayList<>();
         for (T value : values) {
-            String label = StateFields.label(value);
+            String label = FieldReader.label(value);
             byLabel.putIfAbsent(label, value);
             labels.add(label);
         }

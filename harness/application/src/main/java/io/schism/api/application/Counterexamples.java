@@ -1,7 +1,6 @@
 package io.schism.api.application;
 
 import io.schism.api.application.CasePlayer.Counterexample;
-import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.base.spi.thread.Deadline;
@@ -26,11 +25,11 @@ final class Counterexamples {
             .thenComparing(each -> each.failure().steps().size());
 
     private final List<String> queries;
-    private final BiFunction<TestCase, Depth, List<Counterexample>> player;
+    private final BiFunction<TestCase, CaseDepth, List<Counterexample>> player;
     private final Map<String, Counterexample> found = new HashMap<>();
     private final Set<String> unfinished = new HashSet<>();
 
-    Counterexamples(Application<?> application, BiFunction<TestCase, Depth, List<Counterexample>> player) {
+    Counterexamples(Application<?> application, BiFunction<TestCase, CaseDepth, List<Counterexample>> player) {
         this.queries = application.queryNames();
         this.player = player;
     }
@@ -97,7 +96,7 @@ final class Counterexamples {
     private final class Shrinking {
         private final String id;
         private final Deadline deadline;
-        private final Depth depth;
+        private final CaseDepth depth;
         private Counterexample smallest;
 
         Shrinking(Counterexample original, Deadline deadline) {
@@ -110,22 +109,22 @@ final class Counterexamples {
                             .anyMatch(each -> each.replica() == ReplicaPath.LEADER
                                     && each.failure().category()
                                             == original.failure().category());
-            depth = needsReference ? Depth.DIAGNOSE : Depth.SCREEN;
+            depth = needsReference ? CaseDepth.DIAGNOSE : CaseDepth.SCREEN;
         }
 
         void run() {
             List<CaseStep> steps = smallest.testCase().steps();
-            Depth used = depth == Depth.SCREEN && reproduces(steps, depth) ? depth : Depth.DIAGNOSE;
+            CaseDepth used = depth == CaseDepth.SCREEN && reproduces(steps, depth) ? depth : CaseDepth.DIAGNOSE;
             var _ = DeltaDebugging.minimal(steps, fewer -> reproduces(fewer, used));
             found.put(id, smallest);
             if (!unfinished.contains(id)) {
                 // This gives related failures a short counterexample too, and this one its earliest index.
-                player.apply(smallest.testCase(), Depth.DIAGNOSE).forEach(Counterexamples.this::add);
+                player.apply(smallest.testCase(), CaseDepth.DIAGNOSE).forEach(Counterexamples.this::add);
             }
         }
 
         /** Returns whether other steps give the same failure, and if so, keeps them as its counterexample. */
-        private boolean reproduces(List<CaseStep> steps, Depth used) {
+        private boolean reproduces(List<CaseStep> steps, CaseDepth used) {
             if (deadline.passed()) {
                 unfinished.add(id);
                 return false;

@@ -57,6 +57,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -146,9 +147,11 @@ final class FieldReader {
     /**
      * Where a state machine runs.
      *
+     * @param owns see {@link RaftLibrary#owns}
+     * @param isIdentifier see {@link RaftLibrary#isIdentifier}
      * @param data the node's data directory, which is replaced in texts because it differs between replicas
      */
-    record Host(RaftLibrary<?> library, Path data) {}
+    record Host(Predicate<Class<?>> owns, Predicate<Class<?>> isIdentifier, Path data) {}
 
     /** Ends the reading of a state that exceeds a limit. */
     private static final class TooLarge extends RuntimeException {
@@ -233,6 +236,18 @@ final class FieldReader {
         this.host = host;
         directory = host.map(where -> where.data().toString()).orElse("");
         ignoredFields = ignored.stream().map(FieldReader::lastSegment).collect(Collectors.toSet());
+    }
+
+    /** Reads a value that is no state machine, such as a decoded response. */
+    static StateFields readPlain(@Nullable Object root, Set<String> ignored) {
+        return new FieldReader(ignored, Optional.empty()).read(root);
+    }
+
+    /** Returns a text for a value that is the same in every JVM, unlike the default {@code toString}. */
+    static String label(@Nullable Object value) {
+        return value instanceof CharSequence
+                ? value.toString()
+                : readPlain(value, Set.of()).inline();
     }
 
     static boolean isProtobufMessage(@Nullable Object value) {
@@ -403,7 +418,7 @@ final class FieldReader {
             });
             return new StateFields(type, fields);
         } else if (type.equals("EnumValueDescriptor")
-                || (host.isPresent() && host.get().library().isIdentifier(value.getClass()))) {
+                || (host.isPresent() && host.get().isIdentifier().test(value.getClass()))) {
             return leaf(value.toString());
         } else if (layout.infrastructure() || isOfLibrary(value.getClass())) {
             if (value instanceof File
@@ -449,7 +464,7 @@ final class FieldReader {
     }
 
     private boolean isOfLibrary(Class<?> type) {
-        return host.isPresent() && ofLibrary.computeIfAbsent(type, host.get().library()::owns);
+        return host.isPresent() && ofLibrary.computeIfAbsent(type, host.get().owns()::test);
     }
 
     /** Protobuf returns a map field as a list of entries, in the order of their insertion. */

@@ -27,7 +27,7 @@ final class FollowerRun implements AutoCloseable {
     private final Instances instances;
     private final Watchdog watchdog;
     private final ReferenceLog log;
-    private final CasePlayer.Depth depth;
+    private final CaseDepth depth;
     private final PathChecker checker;
     private final Path home;
     private final Path data;
@@ -51,12 +51,7 @@ final class FollowerRun implements AutoCloseable {
     private boolean loaded;
 
     FollowerRun(
-            Instances instances,
-            Watchdog watchdog,
-            ReferenceLog log,
-            PathChecker checker,
-            CasePlayer.Depth depth,
-            Path home)
+            Instances instances, Watchdog watchdog, ReferenceLog log, PathChecker checker, CaseDepth depth, Path home)
             throws IOException {
         this.instances = instances;
         this.watchdog = watchdog;
@@ -121,7 +116,7 @@ final class FollowerRun implements AutoCloseable {
                             checker.compare(index, log.at(index).command().orElseThrow(), response));
             applied = committed;
             finishSnapshot();
-            if (depth == CasePlayer.Depth.DIAGNOSE) {
+            if (depth == CaseDepth.DIAGNOSE) {
                 compareState();
             }
         }
@@ -253,7 +248,7 @@ final class FollowerRun implements AutoCloseable {
         long recovered = recoveredIndex(purged, applied);
         loaded = recovered > 0;
         Optional<StateFields> restored =
-                loaded && depth == CasePlayer.Depth.DIAGNOSE ? Optional.of(replica.state()) : Optional.empty();
+                loaded && depth == CaseDepth.DIAGNOSE ? Optional.of(replica.state()) : Optional.empty();
         term = 0;
         enterTerm();
         if (recovered < applied) {
@@ -298,7 +293,7 @@ final class FollowerRun implements AutoCloseable {
         purged = sent.get().index();
         applied = recoveredIndex(purged, committed);
         checker.counts().installs++;
-        if (empty && depth == CasePlayer.Depth.DIAGNOSE) {
+        if (empty && depth == CaseDepth.DIAGNOSE) {
             checkIndex(applied, replica.state());
         }
         checker.withNote(

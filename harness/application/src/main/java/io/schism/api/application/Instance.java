@@ -35,15 +35,6 @@ final class Instance<S> implements AutoCloseable {
         }
     }
 
-    /** Reports something that Schism cannot run, which makes the verdict unknown. */
-    static final class Unsupported extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        Unsupported(String reason, Throwable cause) {
-            super(reason, cause);
-        }
-    }
-
     interface Request<T> {
         T send(StandaloneReplica<?> replica) throws Exception;
     }
@@ -103,8 +94,8 @@ final class Instance<S> implements AutoCloseable {
         try {
             return guarded("reading the state", () -> application.capture(replica.stateMachine(), directory));
         } catch (Failed e) {
-            throw new Unsupported(
-                    "cannot read the state (" + Application.describe(e.thrown())
+            throw new CheckStopped(
+                    "cannot read the state (" + Excerpts.describe(e.thrown())
                             + "); return a copy of it from state(...)",
                     e.thrown());
         }
@@ -124,12 +115,12 @@ final class Instance<S> implements AutoCloseable {
         try {
             return call.call();
         } catch (NeedsServerException e) {
-            throw new Unsupported(e.getMessage() + "; override the calling method in a subclass for the test", e);
+            throw new CheckStopped(e.getMessage() + "; override the calling method in a subclass for the test", e);
         } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             watchdog.requireRunning();
             Optional<String> unlinked = Linkage.explain(e).or(() -> quotedLinkageError(e));
             if (unlinked.isPresent()) {
-                throw new Unsupported("while " + activity + ", " + unlinked.get(), e);
+                throw new CheckStopped("while " + activity + ", " + unlinked.get(), e);
             } else if (e instanceof InputException mistake) {
                 throw mistake;
             }

@@ -75,9 +75,9 @@ final class Instances {
     private static RuntimeException cannotStart(Instance.Failed failure, String hint) {
         return failure.thrown() instanceof ContractViolation
                 ? failure
-                : new Instance.Unsupported(
-                        "the state machine did not start in an empty directory ("
-                                + Application.describe(failure.thrown()) + "); " + hint,
+                : new CheckStopped(
+                        "the state machine did not start in an empty directory (" + Excerpts.describe(failure.thrown())
+                                + "); " + hint,
                         failure.thrown());
     }
 
@@ -85,7 +85,7 @@ final class Instances {
         try {
             return application.isolatedCopy(offset);
         } catch (LinkageError e) {
-            throw new Instance.Unsupported(
+            throw new CheckStopped(
                     "the application cannot be loaded a second time: "
                             + Linkage.explain(e, application.classLoader()).orElseThrow()
                             + ", or use check().clockOffset(Duration.ZERO)",

@@ -145,7 +145,7 @@ final class LeaderRun {
                 throw e;
             }
             compareState();
-            return Optional.of("was rejected (" + StateFields.abbreviate(String.valueOf(rejection.getMessage())) + ")");
+            return Optional.of("was rejected (" + Excerpts.abbreviate(String.valueOf(rejection.getMessage())) + ")");
         }
         describeEntry(command.describe());
         return commit(entry, Optional.of(command));

@@ -113,7 +113,7 @@ final class PathChecker {
             return;
         }
         String message =
-                "Exception while " + failed.getMessage() + circumstance + ": " + Application.describe(thrown) + ".";
+                "Exception while " + failed.getMessage() + circumstance + ": " + Excerpts.describe(thrown) + ".";
         String subject = thrown.getClass().getName() + " while " + failed.getMessage();
         add(new ReplicaFailure(Category.EXCEPTION, subject, message, steps, Optional.empty(), Optional.of(thrown)));
     }

@@ -76,9 +76,9 @@ public final class ReferenceReplica implements AutoCloseable {
             return watchdog.call(() -> use.apply(open()));
         } catch (Instance.Failed e) {
             throw new Stopped(
-                    "the state machine threw " + Application.describe(e.thrown()) + " while " + e.getMessage(),
+                    "the state machine threw " + Excerpts.describe(e.thrown()) + " while " + e.getMessage(),
                     e.thrown());
-        } catch (Instance.Unsupported e) {
+        } catch (CheckStopped e) {
             throw new Stopped(String.valueOf(e.getMessage()), e.getCause());
         }
     }
@@ -99,7 +99,7 @@ public final class ReferenceReplica implements AutoCloseable {
     public void close() {
         try (watchdog) {
             Optional.ofNullable(instance).ifPresent(opened -> watchdog.run(opened::close));
-        } catch (Instance.Unsupported ignored) {
+        } catch (CheckStopped ignored) {
             // Its results are complete.
         } finally {
             Optional.ofNullable(directory).ifPresent(ScratchFiles::removeQuietly);

@@ -137,14 +137,14 @@ public final class StandaloneCheck {
         Path scratch = createScratch();
         StandaloneSearch search = new StandaloneSearch(
                 instances, seed, threads, new CasePlayer.Rules(List.copyOf(setUp), callTimeout), scratch);
-        Optional<Instance.Unsupported> stopped = Optional.empty();
+        Optional<CheckStopped> stopped = Optional.empty();
         try (search) {
             search.search(
                     cases,
                     time,
                     () -> StandaloneScope.of(application, search).obstacle().isEmpty());
             search.found().shrink(shrinkLimit);
-        } catch (Instance.Unsupported e) {
+        } catch (CheckStopped e) {
             stopped = Optional.of(e);
         } finally {
             ScratchFiles.removeQuietly(scratch);

@@ -32,7 +32,7 @@ public final class StandaloneReport {
     private final Optional<Throwable> cause;
     private final List<String> lines = new ArrayList<>();
 
-    StandaloneReport(Instances instances, long seed, StandaloneSearch search, Optional<Instance.Unsupported> stopped) {
+    StandaloneReport(Instances instances, long seed, StandaloneSearch search, Optional<CheckStopped> stopped) {
         Application<?> application = instances.application();
         List<List<ReplicaFailure>> groups = search.found().groups().stream()
                 .map(group -> group.stream().map(Counterexample::failure).toList())

@@ -42,7 +42,7 @@ final class StandaloneScope {
         if (!search.externalState().isEmpty()) {
             items.add(ScopeItem.leftOut(
                     Kind.DATA,
-                    "the files or databases of " + StateFields.abbreviate(String.join(", ", search.externalState())),
+                    "the files or databases of " + Excerpts.abbreviate(String.join(", ", search.externalState())),
                     Cause.TARGET,
                     "return their content from state(...)"));
         }

@@ -1,7 +1,6 @@
 package io.schism.api.application;
 
 import io.schism.api.application.CasePlayer.Counterexample;
-import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.CasePlayer.Outcome;
 import io.schism.api.application.CaseStep.Kind;
 import io.schism.base.InputException;
@@ -172,9 +171,9 @@ final class StandaloneSearch implements AutoCloseable {
 
     /** Plays a failing case again. A failure that does not recur still counts. */
     private void diagnose(TestCase testCase, List<Counterexample> screened) {
-        List<Counterexample> failures = play(testCase, Depth.DIAGNOSE);
+        List<Counterexample> failures = play(testCase, CaseDepth.DIAGNOSE);
         for (int attempt = 0; attempt < PROBES && failures.isEmpty(); attempt++) {
-            failures = play(testCase, Depth.SCREEN);
+            failures = play(testCase, CaseDepth.SCREEN);
         }
         (failures.isEmpty() ? screened : failures).forEach(found::add);
         Optional<Counterexample> onLeader = failures.stream()
@@ -191,7 +190,7 @@ final class StandaloneSearch implements AutoCloseable {
      * repeats with shared classes, and never with separate ones, all failing cases run again with separate ones.
      */
     private void isolateIfCausedByStaticFields(Counterexample suspect) {
-        IntPredicate repeats = trial -> play(suspect.testCase(), Depth.DIAGNOSE).stream()
+        IntPredicate repeats = trial -> play(suspect.testCase(), CaseDepth.DIAGNOSE).stream()
                 .anyMatch(again -> again.failure().id().equals(suspect.failure().id()));
         if (!IntStream.range(0, PROBES).allMatch(repeats)) {
             return;
@@ -199,7 +198,7 @@ final class StandaloneSearch implements AutoCloseable {
         instances.setIsolated(true);
         try {
             instances.setIsolated(IntStream.range(0, PROBES).noneMatch(repeats));
-        } catch (InputException | Instance.Unsupported cannotBeCopied) {
+        } catch (InputException | CheckStopped cannotBeCopied) {
             instances.setIsolated(false);
         }
         if (instances.isolated()) {
@@ -212,11 +211,11 @@ final class StandaloneSearch implements AutoCloseable {
             pipeline.discard();
             failing.stream()
                     .distinct()
-                    .forEach(testCase -> play(testCase, Depth.DIAGNOSE).forEach(found::add));
+                    .forEach(testCase -> play(testCase, CaseDepth.DIAGNOSE).forEach(found::add));
         }
     }
 
-    private List<Counterexample> play(TestCase testCase, Depth depth) {
+    private List<Counterexample> play(TestCase testCase, CaseDepth depth) {
         return player.play(testCase, depth, excluded.keySet()).failures();
     }
 

@@ -1,19 +1,15 @@
 package io.schism.api.application;
 
-import io.schism.base.spi.text.Texts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A copy of an object graph as a tree of text values, so that states can be compared across class loaders and processes
@@ -30,25 +26,10 @@ public record StateFields(String value, Map<String, StateFields> children) {
     static final String COLLECTION = "a collection";
 
     private static final StateFields ABSENT = new StateFields("absent", Map.of());
-    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
-    private static final int MAX_WIDTH = 160;
-    private static final int CONTEXT = 30;
     private static final int MAX_PATHS_PER_FIELD = 50;
 
     public StateFields {
         children = children.isEmpty() ? Map.of() : StateParts.copyOf(children);
-    }
-
-    /** Reads a value that is no state machine, such as a decoded response. */
-    static StateFields of(@Nullable Object root, Set<String> ignored) {
-        return new FieldReader(ignored, Optional.empty()).read(root);
-    }
-
-    /** Returns a text for a value that is the same in every JVM, unlike the default {@code toString}. */
-    static String label(@Nullable Object value) {
-        return value instanceof CharSequence
-                ? value.toString()
-                : of(value, Set.of()).inline();
     }
 
     /**
@@ -96,7 +77,8 @@ public record StateFields(String value, Map<String, StateFields> children) {
                 String one = inline();
                 String other = actual.inline();
                 int mismatch = Arrays.mismatch(one.toCharArray(), other.toCharArray());
-                found.add(new FieldDifference(path, field, fields, around(one, mismatch), around(other, mismatch)));
+                found.add(new FieldDifference(
+                        path, field, fields, Excerpts.around(one, mismatch), Excerpts.around(other, mismatch)));
             }
             return;
         }
@@ -104,7 +86,7 @@ public record StateFields(String value, Map<String, StateFields> children) {
         keys.addAll(actual.children.keySet());
         for (String key : keys) {
             boolean element = key.startsWith("[");
-            String step = (element || path.isEmpty() ? "" : ".") + abbreviate(shortName(key));
+            String step = (element || path.isEmpty() ? "" : ".") + Excerpts.abbreviate(shortName(key));
             children.getOrDefault(key, ABSENT)
                     .compare(
                             actual.children.getOrDefault(key, ABSENT),
@@ -152,15 +134,5 @@ public record StateFields(String value, Map<String, StateFields> children) {
             return new StateFields(pair.get(0).toString(), children);
         }
         return new StateFields(json.toString(), Map.of());
-    }
-
-    private static String around(String text, int offset) {
-        return abbreviate(offset < MAX_WIDTH - CONTEXT ? text : "..." + text.substring(offset - CONTEXT));
-    }
-
-    /** Returns text from a state machine as one bounded line, without control characters. */
-    static String abbreviate(String text) {
-        String bounded = text.length() <= MAX_WIDTH ? text : Texts.head(text, MAX_WIDTH) + "...";
-        return CONTROL.matcher(bounded.replace("\n", "\\n")).replaceAll("?");
     }
 }

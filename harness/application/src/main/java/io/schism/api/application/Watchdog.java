@@ -39,7 +39,7 @@ final class Watchdog implements AutoCloseable {
     private volatile String activity = "starting";
     private volatile long since = System.nanoTime();
     private volatile boolean abandoned;
-    private final AtomicReference<Instance.@Nullable Unsupported> linkageError = new AtomicReference<>();
+    private final AtomicReference<@Nullable CheckStopped> linkageError = new AtomicReference<>();
 
     /** Creates a watchdog whose message for a timeout ends with the hint. */
     Watchdog(Duration callTimeout, String hint) {
@@ -61,7 +61,7 @@ final class Watchdog implements AutoCloseable {
     }
 
     private void threadDied(Throwable thrown) {
-        linkageError.set(new Instance.Unsupported("while " + activity + ", " + Linkage.describe(thrown), thrown));
+        linkageError.set(new CheckStopped("while " + activity + ", " + Linkage.describe(thrown), thrown));
         Optional.ofNullable(thread).ifPresent(Thread::interrupt);
     }
 
@@ -81,7 +81,7 @@ final class Watchdog implements AutoCloseable {
         if (abandoned) {
             throw new CancellationException();
         }
-        Instance.Unsupported error = linkageError.getAndSet(null);
+        CheckStopped error = linkageError.getAndSet(null);
         if (error != null) {
             throw error;
         }
@@ -90,7 +90,7 @@ final class Watchdog implements AutoCloseable {
     /**
      * Runs a task to its end, and passes its runtime exceptions on.
      *
-     * @throws Instance.Unsupported if it throws anything else, or after a timeout or an interrupt, in which case the
+     * @throws CheckStopped if it throws anything else, or after a timeout or an interrupt, in which case the
      *     cause has the stack of the blocked call
      */
     <T> T call(Callable<T> task) {
@@ -108,9 +108,9 @@ final class Watchdog implements AutoCloseable {
             if (thrown instanceof RuntimeException unchecked) {
                 throw unchecked;
             }
-            throw new Instance.Unsupported(
+            throw new CheckStopped(
                     Linkage.explain(thrown)
-                            .orElseGet(() -> Application.describe(thrown) + " was thrown while " + activity),
+                            .orElseGet(() -> Excerpts.describe(thrown) + " was thrown while " + activity),
                     thrown);
         }
     }
@@ -137,11 +137,11 @@ final class Watchdog implements AutoCloseable {
         return callTimeout.toNanos() - (System.nanoTime() - since);
     }
 
-    private Instance.Unsupported abandon(String reason) {
+    private CheckStopped abandon(String reason) {
         Exception blocked = new TimeoutException("blocked here");
         Optional.ofNullable(thread).map(Thread::getStackTrace).ifPresent(blocked::setStackTrace);
         close();
-        return new Instance.Unsupported(reason, blocked);
+        return new CheckStopped(reason, blocked);
     }
 
     /** Interrupts the thread, and rejects further tasks. Idempotent. */

@@ -20,7 +20,7 @@ class StateFieldsTest {
     private record Account(long balance, Object extra) {}
 
     private static StateFields read(Object value, String... ignored) {
-        return StateFields.of(value, Set.of(ignored));
+        return FieldReader.readPlain(value, Set.of(ignored));
     }
 
     private static List<String> differences(Object expected, Object actual) {
