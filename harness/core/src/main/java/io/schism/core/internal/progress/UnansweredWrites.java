@@ -29,8 +29,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Checks that a stable leader responds to every write that it has accepted. A timeout alone shows nothing, because the
  * machine may be slow. It counts only if the leader kept its term, no fault affected it, and it acknowledged a write
- * that was sent at least a second later. Followers are exempt, because Raft may drop what they forward. Retains the
- * terms and the writes that were overtaken. Thread-safe.
+ * that was sent at least a second later. Followers are exempt, because Raft may drop what they forward. So is the
+ * first call of a process, which may still be waiting for its connection. Retains the terms and the writes that were
+ * overtaken. Thread-safe.
  */
 public final class UnansweredWrites {
 
@@ -45,12 +46,14 @@ public final class UnansweredWrites {
     private static final int MAX_VALUE_LENGTH = 1_000;
 
     private static final ExemptionRule MAY_BE_DROPPED = new ExemptionRule(
-            "write-may-be-dropped", "the write that timed out was large, or was not overtaken at a stable leader");
+            "write-may-be-dropped",
+            "the write that timed out was large, needed a new connection, or was not overtaken at a stable leader");
 
     private final GuaranteeTally answered = new GuaranteeTally("writes-answered");
     private final FaultTimeline faults = new FaultTimeline();
     private final PendingInvocations pending = new PendingInvocations();
     private final Map<String, Operation> latestAnswered = new HashMap<>();
+    private final Map<Integer, String> connectedTo = new HashMap<>();
     private final Map<Long, Term> terms = new HashMap<>();
     private final List<Suspect> suspects = new ArrayList<>();
 
@@ -66,6 +69,7 @@ public final class UnansweredWrites {
             if (WRITES.contains(recorded.operation().f())) {
                 acceptWrite(recorded.operation());
             }
+            noteConnection(recorded.operation());
         } else if (event instanceof ReplicaObserved observed
                 && observed.observation() instanceof Observation.Status status
                 && status.coherent()
@@ -102,10 +106,21 @@ public final class UnansweredWrites {
                 && later.time() - invocation.time() > OVERTAKING_NANOS
                 && suspects.size() < MAX_SUSPECTS
                 && isSmall(invocation)
+                && node.equals(connectedTo.get(operation.process()))
                 && undisturbed(node, invocation, operation)) {
             suspects.add(new Suspect(node, invocation, operation, later));
         } else if (operation.errorKind() == ErrorKind.TIMEOUT) {
             answered.excuse(MAY_BE_DROPPED.since(invocation.time(), operation));
+        }
+    }
+
+    /** A response proves that a process has a connection to the node, and an indeterminate call ends the process. */
+    private void noteConnection(Operation operation) {
+        String node = operation.node();
+        if (operation.type() == Operation.Type.OK && node != null) {
+            connectedTo.put(operation.process(), node);
+        } else if (operation.type() == Operation.Type.INFO) {
+            connectedTo.remove(operation.process());
         }
     }
 

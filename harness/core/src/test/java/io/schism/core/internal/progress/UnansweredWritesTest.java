@@ -35,6 +35,7 @@ class UnansweredWritesTest {
     void reportsOnlyAWriteThatAStableLeaderHasOvertaken(
             String leader, long laterTerm, long laterWrite, String fault, String target, boolean reported) {
         leads(leader, 2, 1_000);
+        connect(0);
         put(0, Operation.Type.INVOKE, 2_000);
         put(1, Operation.Type.INVOKE, laterWrite);
         put(1, Operation.Type.OK, laterWrite + 5);
@@ -58,8 +59,22 @@ class UnansweredWritesTest {
     }
 
     @Test
+    void excusesTheFirstCallOfAProcessThatMayStillBeConnecting() {
+        leads("n1", 2, 1_000);
+        put(0, Operation.Type.INVOKE, 2_000);
+        put(1, Operation.Type.INVOKE, 4_000);
+        put(1, Operation.Type.OK, 4_005);
+        put(0, Operation.Type.INFO, 6_000);
+        leads("n1", 2, 7_000);
+
+        assertThat(check.violations()).isEmpty();
+        assertThat(check.counts().excusedCases()).isEqualTo(1);
+    }
+
+    @Test
     void anExcusedWriteDoesNotHideAnUnansweredOne() {
         leads("n1", 2, 1_000);
+        connect(0);
         put(0, Operation.Type.INVOKE, 2_000);
         put(1, Operation.Type.INVOKE, 4_000);
         put(1, Operation.Type.OK, 4_005);
@@ -72,6 +87,11 @@ class UnansweredWritesTest {
         assertThat(check.counts().excusedCases()).isEqualTo(1);
         assertThat(check.counts().excused().get(0).scopes())
                 .containsExactly(new Guarantee.Scope(List.of("n1"), nanos(4_500), nanos(5_500)));
+    }
+
+    private void connect(int process) {
+        put(process, Operation.Type.INVOKE, 1_500);
+        put(process, Operation.Type.OK, 1_505);
     }
 
     private void put(int process, Operation.Type type, long millis) {
