@@ -209,6 +209,14 @@ class ArchitectureTest {
                         field -> field.getAllInvolvedRawTypes().stream()
                                 .map(JavaClass::getPackageName)
                                 .anyMatch(name -> name.startsWith("io.schism.") && !name.endsWith(".format")))))),
+        POLICIES_RETURN_THEIR_CHOICE(() -> noClasses()
+                .that()
+                .resideInAPackage("io.schism.explore.internal.policy")
+                .and()
+                .haveNameNotMatching(
+                        ".*\\.(ChoicePlayer|PolicyView|RandomEpisode|SequentialScript|LockStepScenario)(\\$.*)?")
+                .should()
+                .accessTargetWhere(calls(".*\\.(Stepper|ChoicePlayer)\\..*"))),
         ONLY_THE_JUDGE_MAKES_A_RESULT(() -> noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("io.schism.api.spi.verdict.Judge")

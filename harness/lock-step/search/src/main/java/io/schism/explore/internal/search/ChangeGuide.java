@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.explore.internal.policy.ApiProgram;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.ReachedLines;
 import io.schism.lockstep.spi.schedule.ClusterShape;

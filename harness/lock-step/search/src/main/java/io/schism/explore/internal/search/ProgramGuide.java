@@ -1,9 +1,12 @@
 package io.schism.explore.internal.search;
 
+import io.schism.explore.internal.policy.ApiMethods;
+import io.schism.explore.internal.policy.ApiProgram;
+import io.schism.explore.internal.policy.ChoicePlayer;
+import io.schism.explore.internal.policy.LockStepScenario;
 import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import java.io.IOException;
@@ -128,7 +131,7 @@ public final class ProgramGuide implements SearchGuide {
     }
 
     /** Plays a program that begins with the given steps. */
-    void play(Stepper cluster, RandomGenerator random, List<ScheduleStep> prefix) throws IOException {
-        new ApiProgram(cluster, random, described, totals).play(prefix);
+    void play(ChoicePlayer player, RandomGenerator random, List<ScheduleStep> prefix) throws IOException {
+        new ApiProgram(player, random, described, totals::addCall).play(prefix);
     }
 }

@@ -2,6 +2,10 @@ package io.schism.explore.internal.search;
 
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.explore.internal.policy.ApiProgram;
+import io.schism.explore.internal.policy.ChoicePlayer;
+import io.schism.explore.internal.policy.LockStepScenario;
+import io.schism.explore.internal.policy.RandomEpisode;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.change.SourceFunction;
@@ -204,7 +208,7 @@ public final class RandomSearch {
                 List<ScheduleStep> prefix = proposal.get().prefix();
                 Stepper.Script script = cluster -> {
                     if (programs.isPresent() && ApiProgram.recognizes(prefix)) {
-                        programs.get().play(cluster, random, prefix);
+                        programs.get().play(new ChoicePlayer(cluster), random, prefix);
                         return;
                     }
                     Stepper.Script.of(prefix).play(cluster);
@@ -213,7 +217,10 @@ public final class RandomSearch {
                         playAndCheckLogs(
                                 cluster,
                                 stepper -> scenario.get()
-                                        .play(stepper, random, proposal.get().disruptions()));
+                                        .play(
+                                                new ChoicePlayer(stepper),
+                                                random,
+                                                proposal.get().disruptions()));
                     } else {
                         play(
                                 cluster,
@@ -256,7 +263,11 @@ public final class RandomSearch {
     }
 
     private void play(Stepper cluster, RandomGenerator random, int length) throws IOException {
-        playAndCheckLogs(cluster, stepper -> Policy.play(stepper, random, length, extras, focus));
+        playAndCheckLogs(cluster, stepper -> playRandom(stepper, random, length));
+    }
+
+    private void playRandom(Stepper cluster, RandomGenerator random, int length) throws IOException {
+        new RandomEpisode(extras, focus.steps(), focus.requests()).play(new ChoicePlayer(cluster), random, length);
     }
 
     private void playAndCheckLogs(Stepper cluster, Stepper.Script steps) throws IOException {
@@ -299,7 +310,7 @@ public final class RandomSearch {
         return search(
                 random -> new Draw(start.shape(), cluster -> {
                     Stepper.Script.of(start.steps()).play(cluster);
-                    Policy.play(cluster, random, cluster.length() + anyOf(EXTENSIONS, random), extras, focus);
+                    playRandom(cluster, random, cluster.length() + anyOf(EXTENSIONS, random));
                 }),
                 (episode, origin) -> harmIn(episode).map(harm -> new Hit(episode, harm)),
                 (episode, origin, searching) -> {},

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.explore.internal.policy.LockStepScenario;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.change.SourceFunction;

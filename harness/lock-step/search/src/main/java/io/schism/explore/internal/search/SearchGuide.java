@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.explore.internal.policy.LockStepScenario;
 import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.search;
 
 import io.schism.checkers.store.StoreRequest;
+import io.schism.explore.internal.policy.ApiMethods;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.HeldMessages.Held;
 import io.schism.lockstep.spi.engine.SetupOptions;

@@ -1,4 +1,4 @@
-/** Chooses steps at random, and shrinks the schedules that fail. */
+/** Draws the episodes of a search, and shrinks the schedules that fail. */
 @NullMarked
 package io.schism.explore.internal.search;
 

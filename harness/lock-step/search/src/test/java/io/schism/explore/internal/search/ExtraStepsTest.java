@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Evidence;
 import io.schism.explore.RacyStore;
+import io.schism.explore.internal.policy.ChoicePlayer;
+import io.schism.explore.internal.policy.RandomEpisode;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
@@ -116,8 +118,8 @@ class ExtraStepsTest {
             assertThat(episodes.incrementAndGet()).isLessThan(2_000);
             Episode episode = pool.run(
                             new ClusterShape(1, 0, extra == ExtraSteps.CRASH_POINTS, Map.of("flaw", flaw)),
-                            cluster -> Policy.play(
-                                    cluster, new SplittableRandom(episodes.get()), 30, Set.of(extra), SearchFocus.NONE),
+                            cluster -> new RandomEpisode(Set.of(extra))
+                                    .play(new ChoicePlayer(cluster), new SplittableRandom(episodes.get()), 30),
                             () -> true)
                     .orElseThrow();
             if (!episode.failures().isEmpty()

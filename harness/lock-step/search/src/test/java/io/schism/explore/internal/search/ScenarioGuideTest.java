@@ -2,6 +2,8 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.explore.internal.policy.ChoicePlayer;
+import io.schism.explore.internal.policy.LockStepScenario;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.Episode;
@@ -76,7 +78,7 @@ class ScenarioGuideTest {
                     LockStepScenario.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, true)) {
                 assertThat(pool.run(
                                 new ClusterShape(1, 0, true, Map.of()),
-                                cluster -> scenario.play(cluster, new SplittableRandom(1), true),
+                                cluster -> scenario.play(new ChoicePlayer(cluster), new SplittableRandom(1), true),
                                 () -> true))
                         .as(scenario.id)
                         .hasValueSatisfying(
@@ -163,7 +165,7 @@ class ScenarioGuideTest {
                     LockStepScenario.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, true)) {
                 Episode episode = pool.run(
                                 new ClusterShape(1, 0, true, Map.of()),
-                                cluster -> scenario.play(cluster, new SplittableRandom(1), false),
+                                cluster -> scenario.play(new ChoicePlayer(cluster), new SplittableRandom(1), false),
                                 () -> true)
                         .orElseThrow();
 
