@@ -207,9 +207,10 @@ final class SteppedEtcdStore implements SteppedStore {
         /** The watches that the member has yet to confirm. It does so in order, and a rejection names no watch. */
         private final Queue<Long> unconfirmed = new ArrayDeque<>();
 
-        /** The watches that were created after the latest progress request, to which no notification applies yet. */
+        /** The watches to which a notification may not apply, because it can belong to a request that preceded them. */
         private final Set<Long> unrequested = new HashSet<>();
 
+        private boolean requestedProgress;
         private @Nullable Sender sender;
 
         WatchCall(Node node) {
@@ -220,7 +221,9 @@ final class SteppedEtcdStore implements SteppedStore {
         public void create(long id, Changes watch, Listener listener) throws IOException {
             open.put(id, new Watch(watch, listener, new EventHash()));
             unconfirmed.add(id);
-            unrequested.add(id);
+            if (requestedProgress) {
+                unrequested.add(id);
+            }
             send(WatchRequest.newBuilder().setCreateRequest(StoreRpcs.watch(id, watch)));
         }
 
@@ -241,7 +244,9 @@ final class SteppedEtcdStore implements SteppedStore {
 
         @Override
         public void requestProgress() throws IOException {
-            unrequested.clear();
+            // A member that has not read its stream yet may still respond to an earlier request.
+            unrequested.retainAll(unconfirmed);
+            requestedProgress = true;
             send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
         }
 

@@ -47,6 +47,21 @@ class SteppedEtcdStoreTest {
     }
 
     @Test
+    void withholdsTheResponseToAnEarlierRequestFromAMemberThatReadsItsStreamLate() throws IOException {
+        stream.requestProgress();
+        List<Long> revisions = watch(1);
+        stream.requestProgress();
+
+        member.confirm(1);
+        member.notifyProgress(5);
+        stream.requestProgress();
+        member.notifyProgress(6);
+
+        assertThat(revisions).containsExactly(6L);
+        assertThat(withheld).containsExactly(1L);
+    }
+
+    @Test
     void deliversAnEarlyNotificationAfterANewRequest() throws IOException {
         List<Long> older = watch(1);
         member.confirm(1);
