@@ -4,6 +4,7 @@ import io.schism.base.spi.json.Json;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.NodeActivity;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ final class Responses {
     static final String ITEMS = "(items)";
 
     private final Map<Request, List<Item>> items = new LinkedHashMap<>();
+    private final Map<Integer, Set<Request>> served = new HashMap<>();
 
     /** A request, by its step in the schedule. */
     record Request(int step, String method) {}
@@ -101,14 +103,13 @@ final class Responses {
                                 fields.getOrDefault(NodeActivity.VALUE, "{}")));
             }
         }
+        items.forEach((request, received) -> received.forEach(item ->
+                served.computeIfAbsent(item.step, _ -> new LinkedHashSet<>()).add(request)));
     }
 
     /** Returns the requests that have received something in a step. */
     List<Request> servedIn(int step) {
-        return items.entrySet().stream()
-                .filter(request -> request.getValue().stream().anyMatch(item -> item.step == step))
-                .map(Map.Entry::getKey)
-                .toList();
+        return List.copyOf(served.getOrDefault(step, Set.of()));
     }
 
     /** Returns the requests that have received their status in a step. */
