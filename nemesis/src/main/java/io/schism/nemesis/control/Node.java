@@ -14,6 +14,8 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
  * @param name a name such as {@code n1}; embedded numbers sort numerically, so {@code n2} precedes {@code n10}
  */
 public record Node(@JsonValue String name) implements Comparable<Node> {
+    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,30}");
+
     /** Represents all clients in a {@link Link}. Never a cluster member. */
     public static final Node CLIENTS = new Node("clients");
 
@@ -25,7 +27,7 @@ public record Node(@JsonValue String name) implements Comparable<Node> {
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public Node {
-        if (!name.matches("[a-z][a-z0-9-]{0,30}")) {
+        if (!NAME.matcher(name).matches()) {
             throw new UsageException("node name (" + name
                     + ") must start with a letter and contain only lower-case letters, digits and dashes");
         }

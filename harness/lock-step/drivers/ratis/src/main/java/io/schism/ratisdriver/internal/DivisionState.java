@@ -7,8 +7,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -62,16 +63,19 @@ final class DivisionState {
     }
 
     private static String names(Collection<RaftPeer> peers) {
-        return peers.isEmpty()
-                ? "none"
-                : peers.stream().map(peer -> peer.getId().toString()).sorted().collect(Collectors.joining(","));
+        // This runs after every step, where streams take a noticeable share of a search.
+        Set<String> names = new TreeSet<>();
+        for (RaftPeer peer : peers) {
+            names.add(peer.getId().toString());
+        }
+        return names.isEmpty() ? "none" : String.join(",", names);
     }
 
     private static String indexes(long @Nullable ... indexes) {
-        return indexes == null || indexes.length == 0
-                ? "none"
-                : LongStream.of(indexes)
-                        .mapToObj(index -> Long.toString(index + 1))
-                        .collect(Collectors.joining(","));
+        StringJoiner text = new StringJoiner(",").setEmptyValue("none");
+        for (int i = 0; indexes != null && i < indexes.length; i++) {
+            text.add(Long.toString(indexes[i] + 1));
+        }
+        return text.toString();
     }
 }

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +41,12 @@ public final class PeerIds {
 
     /** Like {@link #name(RaftPeerId)}, for the text of an ID. */
     public String name(String id) {
-        return IntStream.rangeClosed(1, id.isEmpty() ? 0 : 999)
-                .filter(number -> format.apply(number).equals(id))
-                .mapToObj(number -> "n" + number)
-                .findFirst()
-                .orElse(id);
+        for (int number = 1; number <= 999 && !id.isEmpty(); number++) {
+            if (format.apply(number).equals(id)) {
+                return "n" + number;
+            }
+        }
+        return id;
     }
 
     /** Returns the sorted names of peers. */
