@@ -15,12 +15,8 @@ start:
         .long   parameters - start
 
 clock_gettime:                          # edi = clock, rsi = struct timespec *
-        mov     eax, 228
-        syscall                         # preserves rdi and rsi, clobbers rcx and r11
-        test    rax, rax
-        jnz     2f
         cmp     edi, 11
-        ja      2f
+        ja      4f
         mov     ecx, edi
         mov     eax, 1
         shl     eax, cl
@@ -29,15 +25,23 @@ clock_gettime:                          # edi = clock, rsi = struct timespec *
         jnz     1f
         lea     r8, [rip + monotonic]
         test    eax, 0xd2               # CLOCK_MONOTONIC 1, _RAW 4, _COARSE 6, BOOTTIME 7
-        jz      3f
-1:      mov     rax, [rsi]
-        imul    rax, rax, 1000000000
+        jz      4f
+1:      mov     rax, 1 << 32
+        add     rax, [r8 + 16]
+        jz      2f                      # with a drift of -1, t cancels out, so 0 will do
+        call    4f
+        test    rax, rax
+        jnz     3f
+        imul    rax, [rsi], 1000000000
         add     rax, [rsi + 8]
-        call    skew
+2:      call    skew
         mov     [rsi], rax
         mov     [rsi + 8], rdx
-3:      xor     eax, eax
-2:      ret
+        xor     eax, eax
+3:      ret
+4:      mov     eax, 228
+        syscall                         # preserves rdi, rsi and r8, clobbers rcx and r11
+        ret
 
 gettimeofday:                           # rdi = struct timeval * or null, rsi = struct timezone * or null
         mov     r9, rdi
