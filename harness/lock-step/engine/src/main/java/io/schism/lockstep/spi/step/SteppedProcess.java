@@ -64,7 +64,7 @@ public final class SteppedProcess implements AutoCloseable {
     /** The CPU time after a jump. It is far more than the expired timers take. */
     private static final Duration CPU_PER_JUMP = Duration.ofMillis(50);
 
-    private static final long FIRST_POLL_NANOS = 50_000;
+    private static final long FIRST_POLL_NANOS = 20_000;
     private static final long MAX_POLL_NANOS = 1_000_000;
     private static final Shell SHELL = Shell.ofThisMachine();
     private static final ThreadLocal<Boolean> PREPARED = ThreadLocal.withInitial(() -> false);
@@ -105,6 +105,9 @@ public final class SteppedProcess implements AutoCloseable {
      * and waking one on another core costs about as much as a step. Does nothing unless there is exactly one such
      * thread for each core that this process may use, since idle cores would then stay unused.
      *
+     * <p>On that core, none preempts another when it wakes up. A poll of {@link #awaitIdle} that comes too early then
+     * waits until the process is done, instead of interrupting it and sleeping for longer.
+     *
      * @param index the number of this thread, from 0
      * @param threads the number of threads that step processes
      */
@@ -113,6 +116,7 @@ public final class SteppedProcess implements AutoCloseable {
             int[] cores = Tracer.affinity().stream().toArray();
             if (cores.length == threads) {
                 Tracer.setAffinity(cores[index]);
+                Tracer.waitForTurns();
             }
         }
     }
@@ -201,10 +205,12 @@ public final class SteppedProcess implements AutoCloseable {
         long pause = FIRST_POLL_NANOS;
         long cpuStart = tracer.cpuNanos();
         long sliceEnd = cpuStart + BUSY_TIME.toNanos();
-        if (clockMoved && threads.unchanged()) {
+        if (clockMoved && threads.unchanged(cpuStart)) {
             threads.interruptPolls();
             clockMoved = false;
         }
+        // The process has just had an input, so a scan would find it busy.
+        LockSupport.parkNanos(pause);
         while (exitStatus.isEmpty()) {
             boolean idle = clock != null && !exiting && threads.idle(heldSyncs.getAsInt());
             // Look for a stop last, because a stopped thread seems to be in its last system call.

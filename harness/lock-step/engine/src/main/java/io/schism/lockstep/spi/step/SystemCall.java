@@ -1,5 +1,8 @@
 package io.schism.lockstep.spi.step;
 
+import java.util.BitSet;
+import java.util.stream.Stream;
+
 /** The system calls that lock-step makes or recognizes, with their numbers on x86-64 and AArch64. */
 enum SystemCall {
     FUTEX(202, 98),
@@ -15,6 +18,7 @@ enum SystemCall {
     FLOCK(73, 32),
     WAIT4(61, 260),
     FALLOCATE(285, 47),
+    STATX(332, 291),
     TGKILL(234, 131);
 
     private final int number;
@@ -26,5 +30,12 @@ enum SystemCall {
     /** Returns the number on this machine, or -1 if it lacks the call. */
     int number() {
         return number;
+    }
+
+    /** Returns the numbers of those calls that this machine has. */
+    static BitSet numbers(SystemCall... calls) {
+        BitSet numbers = new BitSet();
+        Stream.of(calls).filter(call -> call.number >= 0).forEach(call -> numbers.set(call.number));
+        return numbers;
     }
 }

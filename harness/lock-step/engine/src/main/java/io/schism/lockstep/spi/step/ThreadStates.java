@@ -1,5 +1,6 @@
 package io.schism.lockstep.spi.step;
 
+import io.schism.linux.spi.proc.ProcessMemory;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -9,14 +10,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
-import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells from {@code /proc/PID/task} whether a process is idle. It is if every thread waits for input, for a lock or for
@@ -31,12 +34,12 @@ import java.util.stream.Collectors;
  * through {@link #SCANS_UNTIL_BLOCKED} scans, and until it runs again.
  */
 final class ThreadStates implements AutoCloseable {
-    private static final Set<SystemCall> POLLS =
-            EnumSet.of(SystemCall.EPOLL_WAIT, SystemCall.EPOLL_PWAIT, SystemCall.EPOLL_PWAIT2);
-    private static final Set<SystemCall> SLEEPS = EnumSet.of(SystemCall.NANOSLEEP, SystemCall.CLOCK_NANOSLEEP);
-    private static final Set<SystemCall> LOCKS = EnumSet.of(SystemCall.FUTEX, SystemCall.RESTART_SYSCALL);
-    private static final Set<SystemCall> SYNCS = EnumSet.of(SystemCall.FSYNC, SystemCall.FDATASYNC);
-    private static final Set<SystemCall> FILE_LOCKS = EnumSet.of(SystemCall.FCNTL, SystemCall.FLOCK);
+    private static final BitSet POLLS =
+            SystemCall.numbers(SystemCall.EPOLL_WAIT, SystemCall.EPOLL_PWAIT, SystemCall.EPOLL_PWAIT2);
+    private static final BitSet SLEEPS = SystemCall.numbers(SystemCall.NANOSLEEP, SystemCall.CLOCK_NANOSLEEP);
+    private static final BitSet LOCKS = SystemCall.numbers(SystemCall.FUTEX, SystemCall.RESTART_SYSCALL);
+    private static final BitSet SYNCS = SystemCall.numbers(SystemCall.FSYNC, SystemCall.FDATASYNC);
+    private static final BitSet FILE_LOCKS = SystemCall.numbers(SystemCall.FCNTL, SystemCall.FLOCK);
 
     /**
      * At least two seconds, far longer than a file operation takes. Unlike a clock, scans pause when the machine does.
@@ -66,6 +69,7 @@ final class ThreadStates implements AutoCloseable {
     /** The CPU time of the process when it was last found idle without a held sync. */
     private long idleAt = Long.MIN_VALUE;
 
+    private @Nullable ProcessMemory memory;
     private boolean threadExited;
 
     /** The threads that may be blocked behind a held sync, and the number of scans that found the same ones. */
@@ -81,6 +85,9 @@ final class ThreadStates implements AutoCloseable {
         final RandomAccessFile syscall;
         final RandomAccessFile stat;
         int call = NO_CALL;
+
+        /** Valid only in {@code nanosleep}. */
+        long firstArgument;
 
         Task(File directory) throws IOException {
             id = Integer.parseInt(directory.getName());
@@ -105,13 +112,8 @@ final class ThreadStates implements AutoCloseable {
             return isIn(LOCKS) || isIn(POLLS) || isIn(SLEEPS);
         }
 
-        boolean isIn(Set<SystemCall> calls) {
-            for (SystemCall candidate : calls) {
-                if (candidate.number() == call) {
-                    return true;
-                }
-            }
-            return false;
+        boolean isIn(BitSet calls) {
+            return call >= 0 && calls.get(call);
         }
     }
 
@@ -174,23 +176,15 @@ final class ThreadStates implements AutoCloseable {
         return false;
     }
 
-    /**
-     * Reads the {@code timespec} to which the first argument of {@code nanosleep} points; zero unless it is under a
-     * second.
-     */
+    /** Reads the {@code timespec} of a thread in {@code nanosleep}; zero unless it is under a second. */
     private Duration sleepOf(Task thread) {
         try {
-            var _ = readStart(thread.syscall);
-            String[] call =
-                    StandardCharsets.ISO_8859_1.decode(buffer.flip()).toString().split(" ", 3);
-            if (!call[0].equals(Integer.toString(SystemCall.NANOSLEEP.number()))) {
-                return Duration.ZERO;
+            if (memory == null) {
+                memory = new ProcessMemory(tracer.pid());
             }
-            return tracer.readMemory(Long.decode(call[1]), 2 * Long.BYTES)
-                    .map(bytes -> ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()))
-                    .filter(timespec -> timespec.getLong(0) == 0)
-                    .map(timespec -> Duration.ofNanos(timespec.getLong(Long.BYTES)))
-                    .orElse(Duration.ZERO);
+            ByteBuffer timespec = ByteBuffer.wrap(memory.read(thread.firstArgument, 2 * Long.BYTES))
+                    .order(ByteOrder.nativeOrder());
+            return timespec.getLong(0) == 0 ? Duration.ofNanos(timespec.getLong(Long.BYTES)) : Duration.ZERO;
         } catch (IOException exited) {
             return Duration.ZERO;
         }
@@ -218,9 +212,9 @@ final class ThreadStates implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns whether it is certain that no thread has run since the process was last found idle. */
-    boolean unchanged() {
-        return sharesCore && tracer.cpuNanos() == idleAt;
+    /** Returns whether it is certain that no thread has run since the process was last found idle, given its CPU time. */
+    boolean unchanged(long cpuNanos) {
+        return sharesCore && cpuNanos == idleAt;
     }
 
     /** Describes each thread in one line. */
@@ -268,14 +262,18 @@ final class ThreadStates implements AutoCloseable {
         var _ = interrupt(SLEEPS);
     }
 
-    private boolean interrupt(Set<SystemCall> calls) {
-        List<Task> waiting =
-                threads.stream().filter(thread -> thread.isIn(calls)).toList();
-        waiting.forEach(thread -> tracer.interrupt(thread.id));
-        return !waiting.isEmpty();
+    private boolean interrupt(BitSet calls) {
+        boolean any = false;
+        for (Task thread : threads) {
+            if (thread.isIn(calls)) {
+                tracer.interrupt(thread.id);
+                any = true;
+            }
+        }
+        return any;
     }
 
-    /** The file starts with the number of the call, with -1 outside a call, or with "running". */
+    /** The file starts with the number of the call and its arguments, with -1 outside a call, or with "running". */
     private int currentCall(Task thread) {
         try {
             int length = readStart(thread.syscall);
@@ -283,6 +281,12 @@ final class ThreadStates implements AutoCloseable {
             int digits = 0;
             while (digits < length && Character.isDigit(buffer.get(digits))) {
                 number = 10 * number + buffer.get(digits++) - '0';
+            }
+            if (number == SystemCall.NANOSLEEP.number()) {
+                thread.firstArgument = 0;
+                for (int i = digits + " 0x".length(); i < length && HexFormat.isHexDigit(buffer.get(i)); i++) {
+                    thread.firstArgument = 16 * thread.firstArgument + HexFormat.fromHexDigit(buffer.get(i));
+                }
             }
             return digits == 0 ? NO_CALL : number;
         } catch (IOException exited) {
@@ -310,13 +314,8 @@ final class ThreadStates implements AutoCloseable {
 
     /** Updates the list of threads, and returns whether it has changed. */
     private boolean findThreads() throws IOException {
-        try {
-            // The directory has a link for each thread, and two more.
-            if (!threadExited && (Integer) Files.getAttribute(tasks.toPath(), "unix:nlink") == threads.size() + 2) {
-                return false;
-            }
-        } catch (IOException exited) {
-            return true;
+        if (!threadExited && tracer.threadCount() == threads.size()) {
+            return false;
         }
         Set<Integer> known = ids();
         close();
@@ -344,5 +343,9 @@ final class ThreadStates implements AutoCloseable {
             thread.close();
         }
         threads.clear();
+        if (memory != null) {
+            memory.close();
+            memory = null;
+        }
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Optional;
@@ -35,6 +36,10 @@ public final class Tracer {
     private static final int PR_SET_TIMERSLACK = 29;
     private static final int PR_SET_NO_NEW_PRIVS = 38;
     private static final int SECCOMP_MODE_FILTER = 2;
+    private static final int SCHED_BATCH = 3;
+    private static final int STATX_NLINK = 4;
+    private static final int STATX_NLINK_OFFSET = 16;
+    private static final int STATX_BYTES = 256;
     private static final int EOPNOTSUPP = 95;
     private static final int EINTR = 4;
     private static final int AFFINITY_BYTES = 128;
@@ -43,6 +48,12 @@ public final class Tracer {
 
     private final int pid;
 
+    /** Receives the results of the frequent calls, because an array would be copied twice. */
+    private final ByteBuffer result = Libc.allocate(STATX_BYTES);
+
+    /** The path {@code /proc/PID/task}, as a string of C. */
+    private final ByteBuffer tasks;
+
     /** The functions of the C library. */
     @SuppressWarnings({"IdentifierName", "MemberName"})
     private interface SystemCalls {
@@ -50,9 +61,9 @@ public final class Tracer {
 
         int prctl(int option, long second, long third, long fourth, long fifth);
 
-        long syscall(long number, long first, long second, long third);
+        long syscall(long number, long first, long second, long third, long fourth, long fifth);
 
-        int waitpid(int pid, int[] status, int options);
+        int waitpid(int pid, ByteBuffer status, int options);
 
         int kill(int pid, int signal);
 
@@ -60,7 +71,9 @@ public final class Tracer {
 
         int sched_setaffinity(int pid, long size, byte[] mask);
 
-        int clock_gettime(int clock, long[] time);
+        int sched_setscheduler(int pid, int policy, int[] priority);
+
+        int clock_gettime(int clock, ByteBuffer time);
     }
 
     /** What a traced process has done since the last {@link #poll}. */
@@ -88,6 +101,8 @@ public final class Tracer {
      */
     public Tracer(int pid) throws IOException {
         this.pid = pid;
+        byte[] path = ("/proc/" + pid + "/task\0").getBytes(StandardCharsets.US_ASCII);
+        tasks = Libc.allocate(path.length).put(0, path);
         if (LIBC.ptrace(PTRACE_SEIZE, pid, 0, OPTIONS) != 0) {
             throw new IOException("cannot trace a child process (errno " + Libc.errno()
                     + "); set kernel.yama.ptrace_scope to 0 or 1, or start the container with --cap-add SYS_PTRACE");
@@ -110,6 +125,11 @@ public final class Tracer {
         byte[] mask = new byte[AFFINITY_BYTES];
         mask[core / Byte.SIZE] = (byte) (1 << core % Byte.SIZE);
         var _ = LIBC.sched_setaffinity(0, mask.length, mask);
+    }
+
+    /** Keeps this thread and its future children from preempting another when they wake up. Their share stays. */
+    static void waitForTurns() {
+        var _ = LIBC.sched_setscheduler(0, SCHED_BATCH, new int[1]);
     }
 
     /**
@@ -143,12 +163,11 @@ public final class Tracer {
 
     /** Returns the next event, optionally waiting for one. Must not be called after an exit. */
     public Event poll(boolean wait) throws IOException {
-        int[] result = new int[1];
         int changed = LIBC.waitpid(pid, result, wait ? WALL : WALL | WNOHANG);
         if (changed < 0 && Libc.errno() != EINTR) {
             throw new IOException("cannot wait for process " + pid + " (errno " + Libc.errno() + ")");
         }
-        int status = result[0];
+        int status = result.getInt(0);
         int fatalSignal = status & 0x7f;
         int codeOrSignal = (status >> 8) & 0xff;
         int ptraceEvent = status >> 16;
@@ -192,14 +211,23 @@ public final class Tracer {
 
     /** Ends a thread's blocking system call with {@code SIGURG}, which programs ignore or use for that purpose. */
     void interrupt(int thread) {
-        var _ = LIBC.syscall(SystemCall.TGKILL.number(), pid, thread, SIGURG);
+        var _ = LIBC.syscall(SystemCall.TGKILL.number(), pid, thread, SIGURG, 0, 0);
     }
 
     /** Returns the CPU time of all threads in nanoseconds, or -1 if the process is gone. */
     long cpuNanos() {
-        long[] time = new long[2];
         int clock = (~pid << 3) | 2; // as clock_getcpuclockid(3) computes it
-        return LIBC.clock_gettime(clock, time) == 0 ? time[0] * 1_000_000_000L + time[1] : -1;
+        return LIBC.clock_gettime(clock, result) == 0
+                ? result.getLong(0) * 1_000_000_000L + result.getLong(Long.BYTES)
+                : -1;
+    }
+
+    /** Returns the number of threads, or -1 if it is not known. */
+    int threadCount() {
+        long failed =
+                LIBC.syscall(SystemCall.STATX.number(), 0, Libc.address(tasks), 0, STATX_NLINK, Libc.address(result));
+        // The directory has a link for each thread, and two more.
+        return failed == 0 ? result.getInt(STATX_NLINK_OFFSET) - 2 : -1;
     }
 
     /** Returns a copy of a part of the process's memory; empty if it is gone, or has not mapped that part. */
