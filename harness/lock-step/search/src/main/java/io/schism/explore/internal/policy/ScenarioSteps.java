@@ -7,7 +7,9 @@ import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -15,6 +17,11 @@ import java.util.random.RandomGenerator;
 /** The steps that all scenarios share. Subclasses have one method per scenario. Single-use. */
 abstract class ScenarioSteps extends SequentialScript {
     static final int BURST_OF_WRITES = 6;
+
+    private static final int MAX_FLOW = 60;
+
+    /** The read of each of two followers may need one. */
+    private static final int MAX_NEW_HEARTBEATS = 2;
 
     private static final int MAX_CAMPAIGNS = 4;
     private static final int TICKS_TO_JOIN = 3;
@@ -242,14 +249,21 @@ abstract class ScenarioSteps extends SequentialScript {
     }
 
     /**
-     * Delivers messages. A leader may respond to each heartbeat response with a heartbeat, so this drops such an echo.
+     * Delivers messages in order. A leader may respond to each heartbeat response with a heartbeat until its timer
+     * fires, so this drops the new heartbeats on a link after the first few.
      */
     final void flow() throws IOException {
-        take(moves.deliverPromptly());
-        if (!network.deliverable().isEmpty()) {
-            dropAll("heartbeat");
-            take(moves.deliverPromptly());
-        }
+        long waiting = cluster.messages().sent();
+        Map<List<Node>, Integer> heartbeats = new HashMap<>();
+        take(Choice.upTo(
+                MAX_FLOW,
+                () -> network.deliverable().stream().findFirst().map(next -> {
+                    ScheduleStep delivery = cluster.messages().stepFor(next);
+                    boolean echo = next.id() >= waiting
+                            && next.message().kind().equals("heartbeat")
+                            && heartbeats.merge(delivery.nodes(), 1, Integer::sum) > MAX_NEW_HEARTBEATS;
+                    return Choice.of(echo ? delivery.as(StepKind.DROP) : moves.outages.deliveryOf(next));
+                })));
     }
 
     /** Drops the waiting requests of one kind, and their responses. */
