@@ -152,6 +152,18 @@ class RatisLockStepIT {
                         + " --set " + setting);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "async-send, async-send-read-only",
+        "blocking-send, async-send-read-only-unordered",
+        "message-stream-stream-async, blocking-send-read-only"
+    })
+    void servesRequestsThroughTheClient(String write, String read) throws IOException {
+        Path schedule = schedule("voters=3", "write n2\nwrite-large n1\nheal\ncheck-logs");
+
+        run(0, "replay " + schedule + " --set write-with=" + write + " --set read-with=" + read);
+    }
+
     private Explorer explorer() {
         return Explorer.of(new RatisProvider()).runs(directory);
     }

@@ -174,5 +174,8 @@ public interface EmbeddedNode extends Replicator {
      */
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.METHOD)
-    @interface Intercepts {}
+    @interface Intercepts {
+        /** The class of the replaced method if that is static. The parameters then lack the receiver. */
+        Class<?> value() default void.class;
+    }
 }

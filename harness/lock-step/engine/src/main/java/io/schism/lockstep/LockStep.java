@@ -170,6 +170,11 @@ public interface LockStep {
             return Map.of();
         }
 
+        /** Returns the features that no episode uses, in a few words each, for the result's scope. None by default. */
+        default List<String> outOfReach() {
+            return List.of();
+        }
+
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
     }

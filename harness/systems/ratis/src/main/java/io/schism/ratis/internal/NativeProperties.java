@@ -41,9 +41,19 @@ final class NativeProperties {
             RaftServerConfigKeys.Read.LEADER_LEASE_ENABLED_KEY, RatisSettings.READ);
 
     private static final Pattern LOCATION = Pattern.compile(".*\\.(dir|host|port)");
-    private static final Map<String, Class<?>> BUNDLED = declaredIn(NativeProperties.class.getClassLoader());
+    private static final Map<String, Declared> BUNDLED = declaredIn(NativeProperties.class.getClassLoader());
+
+    /** The type and the default of a property. */
+    private record Declared(Class<?> type, Optional<Object> value) {}
 
     private NativeProperties() {}
+
+    /** Returns the default of each property of the bundled release that has one, sorted by name. */
+    static Map<String, Object> defaults() {
+        Map<String, Object> defaults = new TreeMap<>();
+        BUNDLED.forEach((name, declared) -> declared.value().ifPresent(value -> defaults.put(name, value)));
+        return defaults;
+    }
 
     /**
      * Checks that the bundled release or the tested build has each property, and can parse its value.
@@ -57,14 +67,14 @@ final class NativeProperties {
                 throw new UsageException("the setting " + name + " is managed by Schism; "
                         + (named == null ? "remove it" : "use the setting " + named.name()));
             }
-            Class<?> type = (BUNDLED.containsKey(name) ? BUNDLED : declaredIn(build)).get(name);
-            if (type == null) {
+            Declared declared = (BUNDLED.containsKey(name) ? BUNDLED : declaredIn(build)).get(name);
+            if (declared == null) {
                 throw new UsageException("the setting " + name + " is not a server property of Ratis " + build.version()
                         + Spelling.nearest(name, List.copyOf(BUNDLED.keySet()))
                                 .map(nearest -> "; did you mean " + nearest + "?")
                                 .orElse(""));
             }
-            expected(type, value).ifPresent(range -> {
+            expected(declared.type(), value).ifPresent(range -> {
                 throw new UsageException("the setting " + name + "=" + value + " is not allowed; it takes " + range);
             });
         });
@@ -115,7 +125,7 @@ final class NativeProperties {
         }
     }
 
-    private static Map<String, Class<?>> declaredIn(RatisBuild build) {
+    private static Map<String, Declared> declaredIn(RatisBuild build) {
         if (build.jars().isEmpty()) {
             return BUNDLED;
         }
@@ -132,8 +142,8 @@ final class NativeProperties {
         }
     }
 
-    private static Map<String, Class<?>> declaredIn(ClassLoader loader) {
-        Map<String, Class<?>> types = new TreeMap<>();
+    private static Map<String, Declared> declaredIn(ClassLoader loader) {
+        Map<String, Declared> types = new TreeMap<>();
         try {
             collect(loader.loadClass(RaftServerConfigKeys.class.getName()), types);
             collect(loader.loadClass(GrpcConfigKeys.class.getName()), types);
@@ -144,12 +154,17 @@ final class NativeProperties {
     }
 
     /** Ratis declares each property as a pair of constants, {@code X_KEY} and {@code X_DEFAULT}. */
-    private static void collect(Class<?> keys, Map<String, Class<?>> types) throws IllegalAccessException {
-        Map<String, Class<?>> constants = new HashMap<>();
-        Stream.of(keys.getFields()).forEach(field -> constants.put(field.getName(), field.getType()));
+    private static void collect(Class<?> keys, Map<String, Declared> types) throws IllegalAccessException {
+        Map<String, Field> constants = new HashMap<>();
+        Stream.of(keys.getFields()).forEach(field -> constants.put(field.getName(), field));
         for (Field field : keys.getFields()) {
             if (field.getName().endsWith("_KEY") && field.get(null) instanceof String name) {
-                types.put(name, constants.getOrDefault(field.getName().replaceFirst("KEY$", "DEFAULT"), String.class));
+                Field usual = constants.get(field.getName().replaceFirst("KEY$", "DEFAULT"));
+                types.put(
+                        name,
+                        usual == null
+                                ? new Declared(String.class, Optional.empty())
+                                : new Declared(usual.getType(), Optional.ofNullable(usual.get(null))));
             }
         }
         for (Class<?> nested : keys.getClasses()) {

@@ -140,6 +140,11 @@ public final class RatisProvider
     }
 
     @Override
+    public Map<String, Object> declaredProperties() {
+        return NativeProperties.defaults();
+    }
+
+    @Override
     public Optional<String> unsupportedReason(String program) {
         return RatisJars.unsupportedReason(program);
     }

@@ -3,35 +3,26 @@ package io.schism.ratisdriver.internal;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.spi.node.PeerIds;
-import io.schism.ratis.spi.node.RatisConfiguration;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.client.RaftClient;
-import org.apache.ratis.client.RaftClientRpc;
-import org.apache.ratis.client.impl.ClientProtoUtils;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.TimeDuration;
 
-/**
- * Sends the administrative requests of lock-step through {@link RaftClient} and the wire format to the node's own
- * server, once each. Thread-safe.
- */
-final class AdminClient implements RaftClientRpc {
+/** Sends the administrative requests of lock-step to the node's own server, once each. Thread-safe. */
+final class AdminClient {
+    /** The server must respond to every request, so the client does not give up first. */
+    private static final TimeDuration CLIENT_TIMEOUT = TimeDuration.ONE_DAY;
+
     private static final long SNAPSHOT_TIMEOUT_MS = 6_000;
     private static final long TRANSFER_TIMEOUT_MS = 2_000;
 
@@ -50,13 +41,7 @@ final class AdminClient implements RaftClientRpc {
 
     /** Returns once the request has succeeded, and throws otherwise. */
     void execute(Request request) throws IOException {
-        try (RaftClient client = RaftClient.newBuilder()
-                .setRaftGroup(RaftGroup.valueOf(RatisConfiguration.GROUP, division.getPeer()))
-                .setLeaderId(server.getId())
-                .setProperties(new RaftProperties())
-                .setRetryPolicy(RetryPolicies.noRetry())
-                .setClientRpc(this)
-                .build()) {
+        try (RaftClient client = LoopbackClient.connect(division, CLIENT_TIMEOUT, RetryPolicies.noRetry())) {
             RaftClientReply reply = send(client, request);
             if (!reply.isSuccess()) {
                 throw new IOException(reply.getException());
@@ -135,26 +120,4 @@ final class AdminClient implements RaftClientRpc {
         }
         throw new IllegalArgumentException(node + " is not among " + lists);
     }
-
-    @Override
-    public RaftClientReply sendRequest(RaftClientRequest request) throws IOException {
-        CompletableFuture<RaftClientReply> reply;
-        if (request instanceof SetConfigurationRequest change) {
-            reply = server.setConfigurationAsync(ClientProtoUtils.toSetConfigurationRequest(
-                    ClientProtoUtils.toSetConfigurationRequestProto(change)));
-        } else if (request instanceof TransferLeadershipRequest transfer) {
-            reply = server.transferLeadershipAsync(ClientProtoUtils.toTransferLeadershipRequest(
-                    ClientProtoUtils.toTransferLeadershipRequestProto(transfer)));
-        } else {
-            reply = server.snapshotManagementAsync(ClientProtoUtils.toSnapshotManagementRequest(
-                    ClientProtoUtils.toSnapshotManagementRequestProto((SnapshotManagementRequest) request)));
-        }
-        return ClientProtoUtils.toRaftClientReply(ClientProtoUtils.toRaftClientReplyProto(reply.join()));
-    }
-
-    @Override
-    public void addRaftPeers(Collection<RaftPeer> peers) {}
-
-    @Override
-    public void close() {}
 }

@@ -34,6 +34,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
@@ -70,6 +71,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     private BlockingRpc blocking;
     private StateMachineWrapper stateMachine;
     private AdminClient admin;
+    private LoopbackClient client;
     private volatile boolean shuttingDown;
     private RaftServer server;
     private RaftServer.Division division;
@@ -100,6 +102,12 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Intercepts
     public static ManagedChannel build(ManagedChannelBuilder<?> builder, EmbeddedRatis node) {
         return node.grpc.new PeerChannel();
+    }
+
+    /** See {@link LoopbackClient#nextCallId}. */
+    @Intercepts(CallId.class)
+    public static long getAndIncrement(EmbeddedRatis node) {
+        return node.client != null && node.client.isCalling() ? node.client.nextCallId() : CallId.getAndIncrement();
     }
 
     /** Returns the selected log appender. Only that of gRPC can send snapshot notifications. */
@@ -178,9 +186,10 @@ public final class EmbeddedRatis implements EmbeddedNode {
                 new RatisDecoder(stateMachine.ids()::name),
                 options.election().heartbeat());
         server = stateMachine.newServer(properties(options)).build();
-        local = new LocalServer(server, stateMachine, options.read());
+        local = new LocalServer(server, stateMachine, options.read(), request -> client.submit(request));
         server.start();
         division = server.getDivision(RatisConfiguration.GROUP);
+        client = new LoopbackClient(division, context);
         admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
     }
 
@@ -318,6 +327,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
         if (request instanceof Request.ShutDown) {
             shuttingDown = true;
             server.close();
+        } else if (request instanceof Request.Maintain maintain) {
+            return client.maintain(maintain.operation());
         } else {
             admin.execute(request);
         }

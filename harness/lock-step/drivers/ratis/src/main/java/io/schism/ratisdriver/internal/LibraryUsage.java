@@ -35,8 +35,18 @@ final class LibraryUsage {
             Appender.GRPC,
             "In lock-step, the log appender: the pipelined one of `grpc`, or the `blocking` one of the Netty transport.");
 
+    /** The value of {@link #WRITE_WITH} and {@link #READ_WITH} that bypasses the client. */
+    static final String SERVER = "server";
+
+    static final Parameter<String> WRITE_WITH = Parameter.text(
+            "write-with",
+            SERVER,
+            "In lock-step, the `RaftClient` method for writes, such as `async-send`. `server` bypasses the client.");
+    static final Parameter<String> READ_WITH = Parameter.text("read-with", SERVER, "The same for reads.");
+
     /** The settings of the key-value store. */
-    static final List<Parameter<?>> ALL = List.of(APPLY, DATA, REJECTIONS, RECONFIGURE, REPLICATION, APPENDER);
+    static final List<Parameter<?>> ALL =
+            List.of(APPLY, DATA, REJECTIONS, RECONFIGURE, REPLICATION, APPENDER, WRITE_WITH, READ_WITH);
 
     /** The settings of a user's application, whose own state machine decides the others. */
     static final List<Parameter<?>> OF_APPLICATION = List.of(RECONFIGURE, APPENDER);

@@ -10,8 +10,10 @@ import io.schism.lockstep.LockStepProvider;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.ratis.spi.cluster.ApplicationDefaults;
 import io.schism.ratis.spi.cluster.ApplicationOnRatis;
+import io.schism.ratis.spi.cluster.RatisCluster;
 import io.schism.ratis.spi.cluster.RatisSettings;
 import io.schism.ratis.spi.cluster.StoreOnRatis;
+import io.schism.ratis.spi.node.RatisConfiguration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,13 +58,15 @@ public final class RatisDriver implements LockStepProvider {
 
         @Override
         public SettingSpace lockStepSettings(Map<String, String> explicit) {
-            return SteppedVariations.SETTINGS;
+            RatisCluster usual = system.cluster(SystemOptions.local(Map.of(), Optional.empty()));
+            return SteppedVariations.of(
+                    system.declaredProperties(), RatisConfiguration.properties(SteppedRatis.optionsOf(usual)));
         }
 
         @Override
         public Servers lockStep(SystemOptions options) {
             Settings usage = usage(system, lockStepParameters(), options);
-            return new SteppedRatis(system.cluster(withoutUsage(options)), usage);
+            return new SteppedRatis(system.cluster(withoutUsage(options)), usage, true);
         }
     }
 
@@ -95,7 +99,7 @@ public final class RatisDriver implements LockStepProvider {
         @Override
         public Servers lockStep(SystemOptions options) {
             Settings usage = usage(system, lockStepParameters(), options);
-            return new SteppedRatis(system.cluster(withoutUsage(options), DEFAULTS), usage);
+            return new SteppedRatis(system.cluster(withoutUsage(options), DEFAULTS), usage, false);
         }
     }
 }

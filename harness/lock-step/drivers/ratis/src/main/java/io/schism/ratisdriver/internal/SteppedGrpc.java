@@ -25,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.InternalMetadata;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -56,6 +57,7 @@ final class SteppedGrpc {
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     private final Map<Long, Outgoing<?, ?>> outgoing = new HashMap<>();
     private final Map<CallKey, Incoming<?, ?>> incoming = new HashMap<>();
+    private final Executor clientCallbacks = Executors.newSingleThreadExecutor();
 
     /** Starts at the time, so that a response to an earlier run of this node matches no call. */
     private long lastCall = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
@@ -148,6 +150,13 @@ final class SteppedGrpc {
         context.send(key.client(), "error", new CallError(key.call(), status, trailers), Optional.empty());
     }
 
+    /** Every request begins with a header that names its receiver. */
+    private String receiverOf(Message request) {
+        var header = (RaftRpcRequestProto)
+                request.getField(request.getDescriptorForType().findFieldByNumber(1));
+        return decoder.name(header.getReplyId().toStringUtf8());
+    }
+
     static String kindOf(Message request, Optional<RaftMessage> raft) {
         if (request instanceof AppendEntriesRequestProto append && append.getEntriesCount() == 0) {
             return "heartbeat";
@@ -212,9 +221,7 @@ final class SteppedGrpc {
                 return;
             }
             Message body = requireMessage(request);
-            var header = (RaftRpcRequestProto)
-                    body.getField(body.getDescriptorForType().findFieldByName("serverRequest"));
-            to = decoder.name(header.getReplyId().toStringUtf8());
+            to = receiverOf(body);
             Optional<RaftMessage> raft = new CallDecoder(decoder, method, context.name(), to, id).decode(body, true);
             String kind = kindOf(body, raft);
             context.send(to, kind, new CallRequest(id, method.getFullMethodName(), kind, body, established), raft);
@@ -393,13 +400,28 @@ final class SteppedGrpc {
         }
     }
 
-    /** A channel to any peer, because each request names its receiver. */
+    /** A channel to any peer, because each request names its receiver. A client reaches only its own node. */
     final class PeerChannel extends ManagedChannel {
         private boolean shutDown;
 
         @Override
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-            return new Outgoing<>(method, options);
+            if (RatisDecoder.SERVICE.equals("/" + method.getServiceName() + "/")) {
+                return new Outgoing<>(method, options);
+            }
+            @SuppressWarnings("unchecked") // the client and the server share their classes
+            var served = (ServerMethodDefinition<Q, R>) Objects.requireNonNull(methods.get(method.getFullMethodName()));
+            return new LoopbackCall<>(
+                    served,
+                    options,
+                    request -> !server.isShutdown()
+                            && receiverOf((Message) request).equals(context.name()),
+                    clientCallbacks);
+        }
+
+        @Override
+        public ConnectivityState getState(boolean connect) {
+            return ConnectivityState.READY;
         }
 
         @Override

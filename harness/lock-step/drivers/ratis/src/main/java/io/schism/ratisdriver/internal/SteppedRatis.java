@@ -10,9 +10,12 @@ import io.schism.lockstep.LockStep;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.NodeIsolation;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.ratis.spi.cluster.RatisCluster;
 import io.schism.ratis.spi.cluster.RatisSettings;
+import io.schism.ratis.spi.node.NodeOptions;
 import io.schism.ratis.spi.node.NodeOptions.ReadMode;
+import io.schism.ratisdriver.internal.ClientMethod.Role;
 import io.schism.ratisdriver.internal.LibraryUsage.Replication;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,10 +38,11 @@ final class SteppedRatis implements EmbeddedServers {
     private final RatisCluster cluster;
     private final Settings settings;
     private final Settings usage;
+    private final boolean ofStore;
     private final Map<String, String> nodeSettings;
 
     /** Creates the servers, with the values of {@link LibraryUsage#ALL} in {@code usage}. */
-    SteppedRatis(RatisCluster cluster, Settings usage) {
+    SteppedRatis(RatisCluster cluster, Settings usage, boolean ofStore) {
         settings = cluster.settings();
         if (settings.get(RatisSettings.CLIENT) != RatisSettings.ClientMode.PINNED) {
             throw new UsageException("the setting client is not supported in lock-step, which has its own client;"
@@ -47,13 +51,38 @@ final class SteppedRatis implements EmbeddedServers {
 
         this.cluster = cluster;
         this.usage = usage;
-
-        // Each node replaces the name and the directory, and opens no port.
-        NodeConfig any = new NodeConfig(
-                new Node("n1"), "127.0.0.1", 1, 2, "127.0.0.1", "data", "logs", OptionalInt.empty(), List.of());
+        this.ofStore = ofStore;
+        requireMethod(LibraryUsage.WRITE_WITH, Role.WRITE);
+        requireMethod(LibraryUsage.READ_WITH, Role.READ);
         nodeSettings = new HashMap<>(description());
         nodeSettings.put(
-                EmbeddedRatis.ARGUMENTS, String.join("\n", cluster.options(any).arguments()));
+                EmbeddedRatis.ARGUMENTS, String.join("\n", optionsOf(cluster).arguments()));
+    }
+
+    /** Returns the options of any node. Each replaces the name and the directory, and opens no port. */
+    static NodeOptions optionsOf(RatisCluster cluster) {
+        return cluster.options(new NodeConfig(
+                new Node("n1"), "127.0.0.1", 1, 2, "127.0.0.1", "data", "logs", OptionalInt.empty(), List.of()));
+    }
+
+    private void requireMethod(Parameter<String> setting, Role role) {
+        String name = usage.get(setting);
+        if (!name.equals(LibraryUsage.SERVER) && !ClientMethod.names(role).contains(name)) {
+            throw new UsageException("the setting " + setting.name() + "=" + name + " is not allowed; it takes one of "
+                    + LibraryUsage.SERVER + ", " + String.join(", ", ClientMethod.names(role)));
+        }
+    }
+
+    /** Returns the client's other methods. They test the library, so an application gets none. */
+    @Override
+    public List<String> maintenance() {
+        return ofStore ? ClientMethod.names(Role.OTHER) : List.of();
+    }
+
+    @Override
+    public List<String> outOfReach() {
+        return List.of(
+                "Netty, TLS and data streams", "further groups", "a client's change of server", "tracing and JMX");
     }
 
     /** Enables the features that only add work for the server, and disables what fails on purpose or by a known bug. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.base.InputException;
 import io.schism.lockstep.LockStep;
@@ -32,6 +33,47 @@ class RatisDriverTest {
             Map<String, String> drawn = store.lockStepSettings(Map.of()).draw(random);
             assertThat(store.lockStep(with(drawn)).description()).containsAllEntriesOf(drawn);
         }
+    }
+
+    @Test
+    void drawsTheDeclaredPropertiesFromTheirTypes() {
+        SettingSpace space = store.lockStepSettings(Map.of());
+
+        assertThat(space.offers("raft.server.log.read.lock.enabled", "false")).isTrue();
+        assertThat(space.offers("raft.server.read.read-index.type", "APPLIED_INDEX"))
+                .isTrue();
+        assertThat(space.offers("raft.grpc.server.stub.pool.size", "2")).isTrue();
+        assertThat(space.offers("raft.server.log.segment.size.max", "64B")).isTrue();
+    }
+
+    @Test
+    void drawsTheDefaultOnlyWhereTheNodesOverrideIt() {
+        SettingSpace space = store.lockStepSettings(Map.of());
+
+        assertThat(space.offers("raft.server.log.purge.gap", "1024")).isTrue();
+        assertThat(space.offers("raft.server.log.purge.upto.snapshot.index", "false"))
+                .isTrue();
+        assertThat(space.offers("raft.server.log.read.lock.enabled", "true")).isFalse();
+    }
+
+    @Test
+    void drawsNoPropertyThatGivesUpAGuaranteeOrNamesAPlace() {
+        assertThat(store.lockStepSettings(Map.of()).names())
+                .noneMatch(name -> name.matches("raft.*(unsafe|memory|heartbeat-check|timeout$|dir|host|port).*"));
+    }
+
+    @Test
+    void sendsWritesOnlyWithAMethodThatWrites() {
+        assertThatThrownBy(() -> store.lockStep(with(Map.of("write-with", "blocking-watch"))))
+                .isInstanceOf(InputException.class)
+                .hasMessageContaining("one of server, async-send");
+    }
+
+    @Test
+    void onlyTheKeyValueStoreGetsTheOtherMethodsOfTheClient() {
+        assertThat(store.lockStep(with(Map.of())).maintenance()).contains("blocking-watch");
+        assertThat(LockStep.require(application).lockStep(with(Map.of())).maintenance())
+                .isEmpty();
     }
 
     @Test

@@ -102,8 +102,11 @@ final class CallRewriter {
                 node)) {
             for (Method method : type.getMethods()) {
                 Replaces replaces = method.getAnnotation(Replaces.class);
-                if (replaces != null || method.isAnnotationPresent(EmbeddedNode.Intercepts.class)) {
-                    register(method, replaces == null ? void.class : replaces.value(), replaces == null);
+                EmbeddedNode.Intercepts intercepts = method.getAnnotation(EmbeddedNode.Intercepts.class);
+                if (replaces != null) {
+                    register(method, replaces.value(), false);
+                } else if (intercepts != null) {
+                    register(method, intercepts.value(), true);
                 }
             }
         }

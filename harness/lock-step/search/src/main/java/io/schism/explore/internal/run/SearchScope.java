@@ -162,6 +162,9 @@ final class SearchScope {
 
     private void addSystem(List<ScopeItem> items) {
         totals.cases().forEach((rule, cases) -> items.add(ScopeItem.checked(Kind.RULE, rule, cases)));
+        servers.outOfReach()
+                .forEach(feature ->
+                        items.add(ScopeItem.leftOut(Kind.DATA, feature, Cause.TARGET, "not available in lock-step")));
         if (totals.storeEpisodes() == 0) {
             items.add(ScopeItem.checked(Kind.WORKLOAD, EpisodeWorkload.STORE.id(), 0));
         } else {

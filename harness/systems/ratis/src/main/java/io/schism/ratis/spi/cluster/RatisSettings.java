@@ -84,7 +84,7 @@ public final class RatisSettings {
             "client",
             ClientMode.PINNED,
             "With `idempotent`, a node retries its clients' writes at each new leader, and Ratis' retry cache must apply"
-                    + " them once. With `retrying`, a client retries a write once after a timeout, as many clients do. This is a deliberate"
+                    + " them once. With `retrying`, a client retries a write once after a timeout. This is a deliberate"
                     + " client bug: the first attempt may have been applied. With `ratis`, writes go through Ratis'"
                     + " own `RaftClient`, which finds the leader, retries and pipelines.");
 

@@ -64,10 +64,21 @@ public final class LocalServer {
     private final PeerIds ids;
     private final ReadMode read;
     private final ClientId client;
+    private final Function<RaftClientRequest, Optional<CompletableFuture<RaftClientReply>>> library;
     private final AtomicLong callIds = new AtomicLong();
 
     /** Wraps a server that runs the given state machine. */
     public LocalServer(RaftServer server, StateMachineWrapper stateMachine, ReadMode read) {
+        this(server, stateMachine, read, _ -> Optional.empty());
+    }
+
+    /** Like the other constructor, with a client that may send a request in its own way, or else returns empty. */
+    public LocalServer(
+            RaftServer server,
+            StateMachineWrapper stateMachine,
+            ReadMode read,
+            Function<RaftClientRequest, Optional<CompletableFuture<RaftClientReply>>> library) {
+        this.library = library;
         this.server = server;
         this.stateMachine = stateMachine;
         this.probe = stateMachine.probe();
@@ -183,15 +194,17 @@ public final class LocalServer {
 
     private CompletableFuture<RaftClientReply> submit(
             ClientId sender, long callId, Message content, RaftClientRequest.Type type) {
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(sender)
+                .setServerId(server.getId())
+                .setGroupId(RatisConfiguration.GROUP)
+                .setCallId(callId)
+                .setMessage(content)
+                .setType(type)
+                .build();
         try {
-            return server.submitClientRequestAsync(RaftClientRequest.newBuilder()
-                    .setClientId(sender)
-                    .setServerId(server.getId())
-                    .setGroupId(RatisConfiguration.GROUP)
-                    .setCallId(callId)
-                    .setMessage(content)
-                    .setType(type)
-                    .build());
+            Optional<CompletableFuture<RaftClientReply>> sent = library.apply(request);
+            return sent.isPresent() ? sent.get() : server.submitClientRequestAsync(request);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
