@@ -1,5 +1,10 @@
 package io.schism.explore;
 
+import java.util.Optional;
+import java.util.Map;
+import io.schism.api.system.SystemOptions;
+import io.schism.etcd.internal.EtcdProvider;
+import io.schism.lockstep.LockStep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
@@ -292,7 +297,7 @@ class LockStepIT {
     @Test
     void keepsItsDataThroughMaintenance() throws IOException {
         NeedsEtcd.version("3.7");
-        String requests = EtcdDriver.maintenance().stream()
+        String requests = LockStep.require(new EtcdProvider()).lockStep(SystemOptions.local(Map.of(), Optional.of("3.7"))).maintenance().stream()
                 .map("maintain n1 %1$s -> the request %1$s succeeds\n"::formatted)
                 .collect(Collectors.joining());
 

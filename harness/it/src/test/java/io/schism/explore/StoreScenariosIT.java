@@ -34,7 +34,7 @@ class StoreScenariosIT {
         "watch-crowd, timeout n1 .*watch is compacted",
         "watch-backlog, timeout n1 .*watch is compacted",
         "store-snapshots, deliver snapshot",
-        "store-restarts, maintain n1 list-alarms",
+        "store-restarts, maintain n1 alarm-get",
         "lagging-reads, drop read-index",
         "store-batches, request n1 delete",
         "apply-late, hold-sync n1 state",

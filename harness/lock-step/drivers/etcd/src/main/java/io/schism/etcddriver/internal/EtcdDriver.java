@@ -1,5 +1,6 @@
 package io.schism.etcddriver.internal;
 
+import java.util.Objects;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.system.RaftDecoder;
 import io.schism.base.spi.file.Owned;
@@ -115,11 +116,6 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
         for (Node voter : voters) {
             advertise(voter);
         }
-    }
-
-    /** Returns the operations of {@link Request.Maintain}, sorted. */
-    public static List<String> maintenance() {
-        return GatewayCall.MAINTENANCE.keySet().stream().sorted().toList();
     }
 
     static String peerUrl(Node node) {
@@ -405,6 +401,10 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
     public void invoke(Node node, Request request, Consumer<Response> response) throws IOException {
         if (request instanceof Request.Add add) {
             advertise(add.member());
+        } else if (request instanceof Request.Maintain(String operation)) {
+            MaintenanceCall call = Objects.requireNonNull(program.schema().get().maintenance().get(operation));
+            logins.withToken(node, Logins.ROOT, true, (_, token) -> call.send(client(node), token, response));
+            return;
         }
         logins.withToken(
                 node,

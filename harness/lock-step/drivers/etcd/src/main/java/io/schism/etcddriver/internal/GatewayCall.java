@@ -36,17 +36,6 @@ record GatewayCall(String path, String body) {
     /** No client appends a negative number, so the checker rejects a read that returns this one. */
     private static final long NEVER_APPENDED = -1;
 
-    /** The requests of the maintenance, cluster and auth APIs that leave the keys and the members as they are. */
-    static final Map<String, GatewayCall> MAINTENANCE = Map.of(
-            "add-role", new GatewayCall("auth/role/add", "{\"name\":\"spare\"}"),
-            "delete-role", new GatewayCall("auth/role/delete", "{\"role\":\"spare\"}"),
-            "list-roles", new GatewayCall("auth/role/list", "{}"),
-            "list-alarms", new GatewayCall("maintenance/alarm", "{}"),
-            "disarm", new GatewayCall("maintenance/alarm", "{\"action\":\"DEACTIVATE\",\"alarm\":\"NOSPACE\"}"),
-            "defragment", new GatewayCall("maintenance/defragment", "{}"),
-            "hash", new GatewayCall("maintenance/hash", "{}"),
-            "list-members", new GatewayCall("cluster/member/list", "{\"linearizable\":true}"));
-
     /** Encodes a request. {@code ids} returns the member ID of a node, or 0 if it has none. */
     static GatewayCall of(Request request, boolean serializable, ToLongFunction<Node> ids) {
         return switch (request) {
@@ -69,10 +58,9 @@ record GatewayCall(String path, String body) {
                                 .formatted(EtcdDriver.peerUrl(add.member()), add.learner()));
             case Request.Promote promote -> withId("cluster/member/promote", "ID", ids.applyAsLong(promote.member()));
             case Request.Remove remove -> withId("cluster/member/remove", "ID", ids.applyAsLong(remove.member()));
-            case Request.Maintain maintain -> Objects.requireNonNull(MAINTENANCE.get(maintain.operation()));
             case Request.Transfer transfer ->
                 withId("maintenance/transfer-leadership", "targetID", ids.applyAsLong(transfer.member()));
-            case Request.Replace _, Request.Compact _, Request.Prefer _, Request.StepDown _, Request.ShutDown _ ->
+            case Request.Replace _, Request.Compact _, Request.Prefer _, Request.StepDown _, Request.ShutDown _, Request.Maintain _ ->
                 throw new IllegalArgumentException("etcd's gateway has no call for " + request);
         };
     }

@@ -1,5 +1,7 @@
 package io.schism.etcddriver.internal;
 
+import shaded.schism.io.etcd.jetcd.api.AlarmRequest;
+import java.util.SortedMap;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.lockstep.spi.api.ApiSchema;
 import java.io.IOException;
@@ -28,12 +30,10 @@ final class GrpcSchema {
 
     private final Map<String, MethodDescriptor> methods = new TreeMap<>();
     private final ApiSchema description;
+    private final SortedMap<String, MaintenanceCall> maintenance;
 
     GrpcSchema(List<FileDescriptor> files) {
-        files.stream()
-                .filter(GrpcSchema::buildsOnCore)
-                .flatMap(file -> file.getServices().stream())
-                .flatMap(service -> service.getMethods().stream())
+        methodsOf(files)
                 .forEach(method -> methods.put(method.getService().getName() + "/" + method.getName(), method));
         Map<String, List<ApiSchema.Field>> messages = new HashMap<>();
         List<ApiSchema.Method> described = methods.entrySet().stream()
@@ -45,6 +45,9 @@ final class GrpcSchema {
                         named.getValue().isServerStreaming()))
                 .toList();
         description = new ApiSchema(described, messages);
+        // A script that wraps etcd gets the calls that Schism's own client knows.
+        maintenance = MaintenanceCall.among(
+                methods.isEmpty() ? methodsOf(List.of(AlarmRequest.getDescriptor().getFile())) : methods.values());
     }
 
     /** Reads a binary once. A program without descriptors, such as a script, has no methods. */
@@ -66,6 +69,23 @@ final class GrpcSchema {
     /** Returns a method of the {@link #description}. */
     MethodDescriptor method(String name) {
         return Objects.requireNonNull(methods.get(name), name);
+    }
+
+    /** Returns the operations of a {@code maintain} step. */
+    SortedMap<String, MaintenanceCall> maintenance() {
+        return maintenance;
+    }
+
+    static String path(MethodDescriptor method) {
+        return method.getService().getFullName() + "/" + method.getName();
+    }
+
+    private static List<MethodDescriptor> methodsOf(List<FileDescriptor> files) {
+        return files.stream()
+                .filter(GrpcSchema::buildsOnCore)
+                .flatMap(file -> file.getServices().stream())
+                .flatMap(service -> service.getMethods().stream())
+                .toList();
     }
 
     private static boolean buildsOnCore(FileDescriptor file) {

@@ -37,8 +37,7 @@ record SchemaClient(Supplier<GrpcSchema> schema, MessageText text, Logins logins
                 listener.tokenRejected();
             }
         };
-        String path = method.getService().getFullName() + "/" + method.getName();
-        Sender sender = logins.call(node, path, user.isEmpty() ? Logins.ROOT : user, receiver);
+        Sender sender = logins.call(node, GrpcSchema.path(method), user.isEmpty() ? Logins.ROOT : user, receiver);
         return new Call() {
             @Override
             public void send(String request) throws IOException {

@@ -298,8 +298,9 @@ final class SteppedEtcd implements ApiServers {
     @Override
     public List<String> maintenance() {
         // A change of roles makes the JWT outdated at a moment that the client cannot know.
-        return EtcdDriver.maintenance().stream()
-                .filter(operation -> !(settings.get(EtcdSettings.AUTH) && operation.endsWith("-role")))
+        return schema().maintenance().entrySet().stream()
+                .filter(call -> !(settings.get(EtcdSettings.AUTH) && call.getValue().managesName()))
+                .map(Map.Entry::getKey)
                 .toList();
     }
 }

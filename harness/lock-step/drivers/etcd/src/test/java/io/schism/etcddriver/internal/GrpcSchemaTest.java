@@ -27,6 +27,19 @@ class GrpcSchemaTest {
     }
 
     @Test
+    void maintainsOnlyWithCallsThatNameNoKeyAndNoMember() {
+        var calls = new GrpcSchema(List.of()).maintenance();
+
+        assertThat(calls)
+                .containsKeys("alarm-deactivate", "alarm-get", "defragment", "hash", "member-list", "role-add")
+                .doesNotContainKeys("alarm-activate", "auth-disable", "lease-revoke", "member-remove", "user-delete");
+        assertThat(calls.values())
+                .filteredOn(MaintenanceCall::managesName)
+                .extracting(call -> call.request().toString().strip())
+                .containsExactly("name: \"spare\"", "role: \"spare\"");
+    }
+
+    @Test
     void describesNothingForAProgramWithoutDescriptors() {
         assertThat(new GrpcSchema(EmbeddedDescriptors.in(new byte[100]))
                         .description()

@@ -1,5 +1,6 @@
 package io.schism.lockstep.internal.format;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,7 +14,23 @@ public final class RetiredSteps {
 
     private static final Pattern HANDOVER = Pattern.compile("(restart n\\d) handover");
 
+    private static final Pattern MAINTENANCE = Pattern.compile("(^maintain\\s+n\\d\\s+|\\bthe request )([a-z-]+)");
+    private static final Map<String, String> OPERATIONS = Map.of(
+            "add-role", "role-add",
+            "delete-role", "role-delete",
+            "list-roles", "role-list",
+            "list-members", "member-list",
+            "list-alarms", "alarm-get",
+            "disarm", "alarm-deactivate");
+
     private RetiredSteps() {}
+
+    /** Returns a line of an etcd schedule with today's names of {@code maintain}, in its step and its recording. */
+    public static String renamed(String line) {
+        return MAINTENANCE
+                .matcher(line)
+                .replaceAll(found -> "$1" + OPERATIONS.getOrDefault(found.group(2), found.group(2)));
+    }
 
     /**
      * Returns the step that does what remains of a retired one; empty for any other. One step stands for one, so that

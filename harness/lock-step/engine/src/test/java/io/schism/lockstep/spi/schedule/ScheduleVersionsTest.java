@@ -58,6 +58,17 @@ class ScheduleVersionsTest {
                 .isEqualTo(schedule);
     }
 
+    @Test
+    void renamesEtcdsMaintenanceInStepsAndRecordings() {
+        String steps = "maintain n1 %1$s\nmaintain n2 hash -> the request %1$s succeeds; the request hash succeeds\n";
+
+        assertThat(ScheduleFile.parse(HEADER + steps.formatted("disarm")))
+                .isEqualTo(ScheduleFile.parse(HEADER + steps.formatted("alarm-deactivate")));
+        assertThat(ScheduleFile.parse(HEADER.replace("etcd", "own") + steps.formatted("disarm"))
+                        .format(List.of()))
+                .doesNotContain("alarm");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "write n1;check-invariants, false",
