@@ -10,7 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
+import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 import shaded.schism.com.google.protobuf.CodedInputStream;
 import shaded.schism.com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import shaded.schism.com.google.protobuf.Descriptors.DescriptorValidationException;
@@ -25,6 +26,8 @@ final class EmbeddedDescriptors {
     /** A deflated member without a name or a time. */
     private static final byte[] GZIP = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0};
 
+    private static final int GZIP_HEADER_BYTES = 10;
+
     private static final byte[] SUFFIX = {'.', 'p', 'r', 'o', 't', 'o'};
 
     /** The tag of a file's name, which is its first field. */
@@ -38,7 +41,7 @@ final class EmbeddedDescriptors {
     /** Returns the files that are valid, and whose types are all defined. */
     static List<FileDescriptor> in(byte[] program) {
         EmbeddedDescriptors files = new EmbeddedDescriptors();
-        for (int at = 0; at < program.length - GZIP.length; at++) {
+        for (int at = 0; at < program.length - GZIP_HEADER_BYTES; at++) {
             if (program[at] == GZIP[0] && has(program, at, GZIP)) {
                 files.inflate(program, at);
             } else if (program[at] == NAME
@@ -57,8 +60,12 @@ final class EmbeddedDescriptors {
                 && Arrays.equals(bytes, at, at + expected.length, expected, 0, expected.length);
     }
 
+    /** A {@code GZIPInputStream} would go on with a member that the linker has put right behind this one. */
     private void inflate(byte[] program, int at) {
-        try (var member = new GZIPInputStream(new ByteArrayInputStream(program, at, program.length - at))) {
+        var deflated =
+                new ByteArrayInputStream(program, at + GZIP_HEADER_BYTES, program.length - at - GZIP_HEADER_BYTES);
+        try (var inflater = new Inflater(true);
+                var member = new InflaterInputStream(deflated, inflater)) {
             add(FileDescriptorProto.parseFrom(member.readNBytes(InputLimit.FRAME_SIZE.value())));
         } catch (IOException otherData) {
             // Programs embed other compressed files too.

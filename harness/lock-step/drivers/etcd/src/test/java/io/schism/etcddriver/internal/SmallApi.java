@@ -43,9 +43,10 @@ final class SmallApi {
 
     static GrpcSchema read(boolean gzipped) throws IOException {
         ByteArrayOutputStream program = new ByteArrayOutputStream();
+        program.writeBytes("\n\tfoo.proto is only a string".getBytes(StandardCharsets.US_ASCII));
+        program.writeBytes(new byte[] {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 2, -1, -1, -1});
+        // A linker may leave no gap between them.
         for (String text : new String[] {CORE, FOREIGN, TYPES}) {
-            program.writeBytes("\n\tfoo.proto is only a string".getBytes(StandardCharsets.US_ASCII));
-            program.writeBytes(new byte[] {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 2, -1, -1, -1});
             FileDescriptorProto file = TextFormat.parse(text, FileDescriptorProto.class);
             if (gzipped) {
                 try (GZIPOutputStream member = new GZIPOutputStream(program)) {
