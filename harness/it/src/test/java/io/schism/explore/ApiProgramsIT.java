@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.explore.internal.policy.ApiProgram;
+import io.schism.explore.internal.policy.ChoicePlayer;
 import io.schism.explore.internal.search.ProgramGuide;
 import io.schism.explore.internal.search.ProgramTotals;
 import io.schism.explore.internal.search.RandomSearch;
@@ -67,8 +69,11 @@ class ApiProgramsIT {
             assertThat(((ApiServers) pool.servers(Map.of())).documentedSettings())
                     .containsKeys("etcd.LeaseCheckpoint", "etcd.auto-compaction-mode")
                     .doesNotContainKeys("etcd.max-txn-ops", "etcd.max-wals", "etcd.corrupt-check-time")
-                    .doesNotContainKeys("etcd.unsafe-no-fsync", "etcd.force-new-cluster", "etcd.enable-pprof");
+                    .doesNotContainKeys("etcd.unsafe-no-fsync", "etcd.enable-pprof");
             assertThat(drawnSettings(pool)).anyMatch(settings -> !settings.isEmpty());
+            assertThat(ProgramGuide.settingSpace(pool, pool).names())
+                    .contains("etcd.max-snapshots", "etcd.compaction-batch-limit", "etcd.log-level")
+                    .doesNotContain("etcd.max-wals", "etcd.quota-backend-bytes", "etcd.force-new-cluster");
 
             pool.keepSettings();
 
@@ -86,6 +91,26 @@ class ApiProgramsIT {
             assertThat(pool.forms(PLAIN.withSettings(Map.of("etcd.max-wals", "many"))))
                     .isFalse();
             assertThat(stuck).isEmpty();
+        }
+    }
+
+    @Test
+    void aProgramCallsMethodsWithoutAValidToken() throws IOException {
+        try (EpisodePool pool = open(Map.of())) {
+            ApiServers described = (ApiServers) pool.servers(Map.of());
+            List<ScheduleStep> setup = described.authentication().orElseThrow().calls().stream()
+                    .map(ScheduleStep.of(StepKind.CALL, ClusterShape.node(1))::with)
+                    .toList();
+
+            Episode program = pool.runFresh(
+                    PLAIN,
+                    cluster -> new ApiProgram(new ChoicePlayer(cluster), new SplittableRandom(1), described, _ -> {})
+                            .play(setup));
+
+            assertThat(program.failures()).isEmpty();
+            assertThat(program.steps())
+                    .filteredOn(step -> step.argument().matches("\\S+ as=(no|bad)-token .*"))
+                    .hasSizeGreaterThan(described.api().methods().size() / 3);
         }
     }
 

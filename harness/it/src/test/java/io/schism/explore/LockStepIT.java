@@ -1,19 +1,16 @@
 package io.schism.explore;
 
-import java.util.Optional;
-import java.util.Map;
-import io.schism.api.system.SystemOptions;
-import io.schism.etcd.internal.EtcdProvider;
-import io.schism.lockstep.LockStep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.schism.api.system.SystemOptions;
 import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
+import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
-import io.schism.etcddriver.internal.EtcdDriver;
 import io.schism.linux.Requires;
+import io.schism.lockstep.LockStep;
 import io.schism.nemesis.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -297,7 +296,10 @@ class LockStepIT {
     @Test
     void keepsItsDataThroughMaintenance() throws IOException {
         NeedsEtcd.version("3.7");
-        String requests = LockStep.require(new EtcdProvider()).lockStep(SystemOptions.local(Map.of(), Optional.of("3.7"))).maintenance().stream()
+        String requests = LockStep.require(new EtcdProvider())
+                .lockStep(SystemOptions.local(Map.of(), Optional.of("3.7")))
+                .maintenance()
+                .stream()
                 .map("maintain n1 %1$s -> the request %1$s succeeds\n"::formatted)
                 .collect(Collectors.joining());
 

@@ -1,6 +1,5 @@
 package io.schism.etcddriver.internal;
 
-import java.util.Objects;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.system.RaftDecoder;
 import io.schism.base.spi.file.Owned;
@@ -29,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -224,7 +224,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
             }
             return;
         }
-        if (relay.forward(peer, connection, request, clusterId)) {
+        if (relay.forward(peer, connection, request)) {
             return;
         }
         HttpResponseStatus status = HttpResponseStatus.OK;
@@ -372,7 +372,9 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
 
     @Override
     public Call open(Node node, String method, String user, Listener listener) throws IOException {
-        return api.open(node, method, user, listener);
+        return HttpProbe.METHODS.containsKey(method)
+                ? new HttpProbe(sockets, node, socket("client", node), method, listener)
+                : api.open(node, method, user, listener);
     }
 
     @Override
@@ -402,7 +404,8 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
         if (request instanceof Request.Add add) {
             advertise(add.member());
         } else if (request instanceof Request.Maintain(String operation)) {
-            MaintenanceCall call = Objects.requireNonNull(program.schema().get().maintenance().get(operation));
+            MaintenanceCall call =
+                    Objects.requireNonNull(program.schema().get().maintenance().get(operation));
             logins.withToken(node, Logins.ROOT, true, (_, token) -> call.send(client(node), token, response));
             return;
         }

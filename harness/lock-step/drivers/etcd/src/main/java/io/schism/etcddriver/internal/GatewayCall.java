@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
@@ -60,7 +59,12 @@ record GatewayCall(String path, String body) {
             case Request.Remove remove -> withId("cluster/member/remove", "ID", ids.applyAsLong(remove.member()));
             case Request.Transfer transfer ->
                 withId("maintenance/transfer-leadership", "targetID", ids.applyAsLong(transfer.member()));
-            case Request.Replace _, Request.Compact _, Request.Prefer _, Request.StepDown _, Request.ShutDown _, Request.Maintain _ ->
+            case Request.Replace _,
+                    Request.Compact _,
+                    Request.Prefer _,
+                    Request.StepDown _,
+                    Request.ShutDown _,
+                    Request.Maintain _ ->
                 throw new IllegalArgumentException("etcd's gateway has no call for " + request);
         };
     }

@@ -1,7 +1,5 @@
 package io.schism.etcddriver.internal;
 
-import shaded.schism.io.etcd.jetcd.api.AlarmRequest;
-import java.util.SortedMap;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.lockstep.spi.api.ApiSchema;
 import java.io.IOException;
@@ -12,15 +10,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import shaded.schism.com.google.protobuf.Descriptors.Descriptor;
 import shaded.schism.com.google.protobuf.Descriptors.EnumValueDescriptor;
 import shaded.schism.com.google.protobuf.Descriptors.FieldDescriptor;
 import shaded.schism.com.google.protobuf.Descriptors.FileDescriptor;
 import shaded.schism.com.google.protobuf.Descriptors.MethodDescriptor;
+import shaded.schism.io.etcd.jetcd.api.AlarmRequest;
 
-/** The gRPC methods that an etcd binary serves. Immutable. */
+/** The gRPC methods that an etcd binary serves, and its {@linkplain HttpProbe probes}. Immutable. */
 final class GrpcSchema {
     /** A binary also has the services that it is a client of, such as a collector of traces. */
     private static final String CORE_PACKAGE = "etcdserverpb";
@@ -33,8 +34,7 @@ final class GrpcSchema {
     private final SortedMap<String, MaintenanceCall> maintenance;
 
     GrpcSchema(List<FileDescriptor> files) {
-        methodsOf(files)
-                .forEach(method -> methods.put(method.getService().getName() + "/" + method.getName(), method));
+        methodsOf(files).forEach(method -> methods.put(method.getService().getName() + "/" + method.getName(), method));
         Map<String, List<ApiSchema.Field>> messages = new HashMap<>();
         List<ApiSchema.Method> described = methods.entrySet().stream()
                 .map(named -> new ApiSchema.Method(
@@ -44,10 +44,14 @@ final class GrpcSchema {
                         named.getValue().isClientStreaming(),
                         named.getValue().isServerStreaming()))
                 .toList();
-        description = new ApiSchema(described, messages);
+        Stream<ApiSchema.Method> probes =
+                methods.isEmpty() ? Stream.empty() : new TreeMap<>(HttpProbe.METHODS).values().stream();
+        description = new ApiSchema(Stream.concat(described.stream(), probes).toList(), messages);
         // A script that wraps etcd gets the calls that Schism's own client knows.
         maintenance = MaintenanceCall.among(
-                methods.isEmpty() ? methodsOf(List.of(AlarmRequest.getDescriptor().getFile())) : methods.values());
+                methods.isEmpty()
+                        ? methodsOf(List.of(AlarmRequest.getDescriptor().getFile()))
+                        : methods.values());
     }
 
     /** Reads a binary once. A program without descriptors, such as a script, has no methods. */
@@ -66,7 +70,7 @@ final class GrpcSchema {
         return description;
     }
 
-    /** Returns a method of the {@link #description}. */
+    /** Returns a gRPC method of the {@link #description}. */
     MethodDescriptor method(String name) {
         return Objects.requireNonNull(methods.get(name), name);
     }

@@ -2,6 +2,7 @@ package io.schism.etcddriver.internal;
 
 import io.schism.etcddriver.internal.SteppedEtcdStore.Receiver;
 import io.schism.etcddriver.internal.SteppedEtcdStore.Sender;
+import io.schism.lockstep.spi.api.SteppedApi;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -178,8 +179,13 @@ final class Logins {
                 return;
             }
             requests.add(message);
-            if (requests.size() == 1) {
-                single = last;
+            if (requests.size() > 1) {
+                return;
+            }
+            single = last;
+            if (user.equals(SteppedApi.NO_TOKEN) || user.equals(SteppedApi.BAD_TOKEN)) {
+                start(Status.OK, user.equals(SteppedApi.BAD_TOKEN) ? user : "");
+            } else {
                 repeatable = last;
                 withToken(node, user, !last, this::start);
             }

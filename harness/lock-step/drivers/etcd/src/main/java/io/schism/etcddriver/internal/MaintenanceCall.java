@@ -2,21 +2,21 @@ package io.schism.etcddriver.internal;
 
 import io.schism.etcddriver.internal.SteppedEtcdStore.Receiver;
 import io.schism.lockstep.LockStep.Response;
-import java.util.function.Consumer;
-import java.util.Optional;
 import java.io.IOException;
-import shaded.schism.io.grpc.Status;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import shaded.schism.com.google.protobuf.Descriptors.EnumValueDescriptor;
 import shaded.schism.com.google.protobuf.Descriptors.FieldDescriptor;
 import shaded.schism.com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import shaded.schism.com.google.protobuf.Descriptors.MethodDescriptor;
 import shaded.schism.com.google.protobuf.DynamicMessage;
+import shaded.schism.io.grpc.Status;
 
 /** A request that names no key and no member, and so can be sent amid a workload that is checked. */
 record MaintenanceCall(MethodDescriptor method, DynamicMessage request) {
@@ -27,7 +27,9 @@ record MaintenanceCall(MethodDescriptor method, DynamicMessage request) {
     static SortedMap<String, MaintenanceCall> among(Collection<MethodDescriptor> methods) {
         SortedMap<String, MaintenanceCall> calls = new TreeMap<>();
         for (MethodDescriptor method : methods) {
-            if (method.isClientStreaming() || method.isServerStreaming() || method.getName().matches(".*(En|Dis)able")) {
+            if (method.isClientStreaming()
+                    || method.isServerStreaming()
+                    || method.getName().matches(".*(En|Dis)able")) {
                 continue;
             }
             String name = method.getName().replaceAll("(?<=[a-z])(?=[A-Z])", " ");
@@ -36,10 +38,12 @@ record MaintenanceCall(MethodDescriptor method, DynamicMessage request) {
                 calls.put(id(name), new MaintenanceCall(method, filled(method).build()));
             } else if (takesOnly(method, JavaType.ENUM, JavaType.LONG)
                     && fields.getFirst().getJavaType() == JavaType.ENUM) {
-                for (EnumValueDescriptor action : fields.getFirst().getEnumType().getValues()) {
+                for (EnumValueDescriptor action :
+                        fields.getFirst().getEnumType().getValues()) {
                     if (action.getName().matches("GET|LIST|DEACTIVATE")) {
-                        DynamicMessage request =
-                                filled(method).setField(fields.getFirst(), action).build();
+                        DynamicMessage request = filled(method)
+                                .setField(fields.getFirst(), action)
+                                .build();
                         calls.put(id(name + " " + action.getName()), new MaintenanceCall(method, request));
                     }
                 }
@@ -68,7 +72,8 @@ record MaintenanceCall(MethodDescriptor method, DynamicMessage request) {
     }
 
     private static boolean managesName(MethodDescriptor method) {
-        MethodDescriptor adds = method.getService().findMethodByName(method.getName().replaceFirst("Delete$", "Add"));
+        MethodDescriptor adds =
+                method.getService().findMethodByName(method.getName().replaceFirst("Delete$", "Add"));
         return adds != null
                 && adds.getName().endsWith("Add")
                 && adds.getInputType().getFields().size() == 1

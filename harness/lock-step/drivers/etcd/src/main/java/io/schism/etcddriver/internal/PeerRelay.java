@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import shaded.schism.io.netty.buffer.ByteBufUtil;
 import shaded.schism.io.netty.handler.codec.http.FullHttpRequest;
 
@@ -41,14 +42,15 @@ final class PeerRelay {
     }
 
     /** Turns a request of the reacting member into a message, or returns false if it needs no real peer. */
-    boolean forward(Node peer, Connection caller, FullHttpRequest request, String clusterId) {
+    boolean forward(Node peer, Connection caller, FullHttpRequest request) {
         String path = request.uri();
         String kind = RELAYED.get(path.replaceFirst("/\\d+$", ""));
         if (kind == null) {
             return false;
         }
         caller.openedBy(host.reacting());
-        Map<String, String> headers = Map.of("X-Etcd-Cluster-ID", clusterId);
+        Map<String, String> headers = new TreeMap<>();
+        request.headers().forEach(header -> headers.put(header.getKey(), header.getValue()));
         byte[] copy = HttpCodecs.request(request.method(), path, headers, ByteBufUtil.getBytes(request.content()));
         host.sent(new Message(
                 kind, host.reacting(), peer, Optional.empty(), new Forwarded(caller, ByteBuffer.wrap(copy))));

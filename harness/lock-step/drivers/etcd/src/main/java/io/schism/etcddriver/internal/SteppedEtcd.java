@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -65,12 +66,9 @@ final class SteppedEtcd implements ApiServers {
     private static final Map<String, String> FREQUENT_SNAPSHOTS =
             Map.of(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "3", EtcdSettings.CATCH_UP_ENTRIES.name(), "1");
 
-    /** The optional settings with which a short episode rotates and purges files, and runs etcd's own checks. */
-    private static final List<Map<String, String>> OPTIONS = List.of(
-            Map.of(EtcdSettings.WAL_SEGMENT_BYTES.name(), "2048", "etcd.max-wals", "2", "etcd.max-snapshots", "2"),
-            Map.of("etcd.compaction-batch-limit", "10"),
-            Map.of(EtcdSettings.VERIFY.name(), "on"),
-            Map.of(EtcdSettings.CORRUPT_CHECK.name(), "3s"));
+    /** The flags for the files that a member keeps, and for its logs. A flag of any other kind may restrict clients. */
+    private static final Pattern HOUSEKEEPING =
+            Pattern.compile(".*(-wals|-snapshots|-batch-limit|-bbolt-.*|log-level)");
 
     /** With more, only one bit of each of the 16 letters of a token is free, and equal tokens make etcd panic. */
     private static final int MAX_TICKS_WITH_TOKENS = 16;
@@ -117,14 +115,13 @@ final class SteppedEtcd implements ApiServers {
 
     /** Returns the shortest election timeout that etcd allows, with and without pre-vote and frequent snapshots. */
     static SettingSpace variants() {
-        SettingSpace space = EtcdFlags.withStorageVariants(SettingSpace.EMPTY)
+        return EtcdFlags.withStorageVariants(SettingSpace.EMPTY)
                 .always(EtcdSettings.ELECTION_TIMEOUT.name(), "500ms")
                 .always(EtcdSettings.PRE_VOTE.name(), "on", "off")
-                .always(List.of(Map.of(), FREQUENT_SNAPSHOTS));
-        for (Map<String, String> option : OPTIONS) {
-            space = space.sometimes(List.of(option));
-        }
-        return space;
+                .always(List.of(Map.of(), FREQUENT_SNAPSHOTS))
+                .sometimes(EtcdSettings.WAL_SEGMENT_BYTES.name(), "2048")
+                .sometimes(EtcdSettings.VERIFY.name(), "on")
+                .sometimes(EtcdSettings.CORRUPT_CHECK.name(), "3s");
     }
 
     @Override
@@ -208,7 +205,11 @@ final class SteppedEtcd implements ApiServers {
         if (method.equals("Maintenance/Downgrade") && !build.version().atLeast(3, 6)) {
             throw new UsageException("before 3.6, a member rightly refuses to restart during a downgrade; remove it");
         }
-        var _ = new MessageText(node -> 0).parse(schema().method(method).getInputType(), request);
+        if (!HttpProbe.METHODS.containsKey(method)) {
+            var _ = new MessageText(node -> 0).parse(schema().method(method).getInputType(), request);
+        } else if (!request.equals("{}")) {
+            throw new UsageException(method + " has no fields; write {}");
+        }
     }
 
     @Override
@@ -236,8 +237,22 @@ final class SteppedEtcd implements ApiServers {
     @Override
     public Map<String, String> scenarioSettings() {
         Map<String, String> all = new HashMap<>(FREQUENT_SNAPSHOTS);
-        OPTIONS.forEach(all::putAll);
-        all.put("etcd.strict-reconfig-check", "true");
+        // A scenario rotates and purges files, compacts in batches, and runs etcd's own checks.
+        all.putAll(Map.of(
+                EtcdSettings.WAL_SEGMENT_BYTES.name(),
+                "2048",
+                EtcdSettings.VERIFY.name(),
+                "on",
+                EtcdSettings.CORRUPT_CHECK.name(),
+                "3s",
+                "etcd.max-wals",
+                "2",
+                "etcd.max-snapshots",
+                "2",
+                "etcd.compaction-batch-limit",
+                "10",
+                "etcd.strict-reconfig-check",
+                "true"));
         return all;
     }
 
@@ -255,6 +270,13 @@ final class SteppedEtcd implements ApiServers {
             documented.put(EtcdSettings.AUTH.name(), List.of("on"));
         }
         return documented;
+    }
+
+    @Override
+    public Fit fitOf(String setting) {
+        return setting.startsWith("etcd.force-")
+                ? Fit.LONE_PROGRAM
+                : HOUSEKEEPING.matcher(setting).matches() ? Fit.ANY_EPISODE : Fit.PROGRAM;
     }
 
     @Override
@@ -296,10 +318,16 @@ final class SteppedEtcd implements ApiServers {
     }
 
     @Override
+    public List<String> outOfReach() {
+        return List.of("TLS", "the proxies and the Go client", "discovery and tracing", "mixed versions");
+    }
+
+    @Override
     public List<String> maintenance() {
         // A change of roles makes the JWT outdated at a moment that the client cannot know.
         return schema().maintenance().entrySet().stream()
-                .filter(call -> !(settings.get(EtcdSettings.AUTH) && call.getValue().managesName()))
+                .filter(call ->
+                        !(settings.get(EtcdSettings.AUTH) && call.getValue().managesName()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

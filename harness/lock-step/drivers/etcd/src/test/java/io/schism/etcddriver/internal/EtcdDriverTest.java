@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
+import io.schism.lockstep.spi.api.SteppedApi;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -19,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.io.grpc.Status;
+import shaded.schism.io.netty.handler.codec.http.FullHttpRequest;
 import shaded.schism.io.netty.handler.codec.http.HttpMethod;
 
 @EnabledOnOs(OS.LINUX)
@@ -73,6 +77,79 @@ class EtcdDriverTest {
         }
     }
 
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void relaysTheHeadersOfAForwardedRequest(@TempDir Path directory) throws IOException {
+        try (ScriptedMembers cluster = new ScriptedMembers(directory)) {
+            List<String> received =
+                    cluster.listen("raft-n1:1", request -> request.headers().get("X-Note"));
+            byte[] request = HttpCodecs.request(HttpMethod.POST, "/leases", Map.of("X-Note", "kept"), new byte[0]);
+            cluster.sockets.connect(N1, directory.resolve("peer-n1:1"), request, (_, _) -> {});
+            cluster.settle(N1);
+
+            cluster.driver.deliver(cluster.messages.getFirst());
+            cluster.settle(N1);
+
+            assertThat(received).containsExactly("kept");
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aProbeGetsItsPathAndFailsWithoutAResponse(@TempDir Path directory) throws IOException {
+        try (ScriptedMembers cluster = new ScriptedMembers(directory)) {
+            List<String> received = cluster.listen("client-n1:1", FullHttpRequest::uri);
+
+            cluster.driver.open(N1, "Http/readyz", "", new SteppedApi.Listener() {
+                @Override
+                public void received(String lane, String message) {}
+
+                @Override
+                public void ended(String status) {
+                    received.add(status);
+                }
+
+                @Override
+                public void tokenRejected() {}
+            });
+            cluster.settle(N1);
+
+            assertThat(received).containsExactly("/readyz", "UNAVAILABLE");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"no-token, ''", "bad-token, bad-token"})
+    void aCallerWithoutAValidTokenNeverLogsIn(String user, String token) throws IOException {
+        List<String> events = new ArrayList<>();
+        Logins logins = new Logins(
+                (_, method, sent, receiver) -> {
+                    events.add(method + " with " + sent);
+                    receiver.ended(Status.UNAUTHENTICATED);
+                    return new SteppedEtcdStore.Sender() {
+                        @Override
+                        public void send(byte[] message, boolean last) {}
+
+                        @Override
+                        public void cancel() {}
+                    };
+                },
+                true);
+
+        logins.call(N1, "KV/Put", user, new SteppedEtcdStore.Receiver() {
+                    @Override
+                    public void received(byte[] message) {}
+
+                    @Override
+                    public void ended(Status status) {
+                        events.add(status.getCode().name());
+                    }
+                })
+                .send(new byte[0], true);
+
+        assertThat(events).containsExactly("KV/Put with " + token, "UNAUTHENTICATED");
+    }
+
     @ParameterizedTest
     @CsvSource({"3.7.5, true", "3.8.0-alpha.0, false"})
     void aMalformedMessageIsAViolationOnlyInAKnownVersion(String version, boolean violation, @TempDir Path directory)
@@ -108,6 +185,18 @@ class EtcdDriverTest {
             EtcdDriver.Program program = new EtcdDriver.Program(
                     new LaunchSpec(List.of("etcd"), Map.of()), Map.of(), false, () -> new GrpcSchema(List.of()));
             driver = new EtcdDriver(program, version, false, Set.of(), List.of(N1), this);
+        }
+
+        /** Notes a part of each request to a socket, and closes the connection. */
+        List<String> listen(String socket, Function<FullHttpRequest, String> part) throws IOException {
+            List<String> received = new ArrayList<>();
+            sockets.listen(
+                    directory.resolve(socket),
+                    () -> HttpCodecs.requestReceiver((connection, request) -> {
+                        received.add(part.apply(request));
+                        connection.close();
+                    }));
+            return received;
         }
 
         /** Sends a message from n2 to n1. */

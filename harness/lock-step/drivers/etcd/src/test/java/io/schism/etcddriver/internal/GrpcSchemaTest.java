@@ -18,7 +18,9 @@ class GrpcSchemaTest {
         ApiSchema api = SmallApi.read(gzipped).description();
 
         String note = "etcdserverpb.Note";
-        assertThat(api.methods()).containsExactly(new ApiSchema.Method("Notes/Follow", note, note, false, true));
+        assertThat(api.methods())
+                .filteredOn(method -> !HttpProbe.METHODS.containsValue(method))
+                .containsExactly(new ApiSchema.Method("Notes/Follow", note, note, false, true));
         assertThat(api.fields(note))
                 .contains(
                         new Field("events", Type.MESSAGE, true, "types.Event", List.of(), ""),

@@ -16,6 +16,16 @@ public interface ApiServers extends LockStep.Servers {
      */
     record Authentication(String administrator, String user, List<String> calls) {}
 
+    /** The episodes in which a correct server passes with a setting. */
+    enum Fit {
+        /** Clients cannot notice its last value. Programs may have the others too. */
+        ANY_EPISODE,
+        /** It may restrict clients, or the servers may reject it. */
+        PROGRAM,
+        /** It also makes a member act without its peers, so the cluster must have no other. */
+        LONE_PROGRAM
+    }
+
     /** Returns the methods that can be called; none if this build does not say, as a script does not. */
     ApiSchema api();
 
@@ -31,10 +41,12 @@ public interface ApiServers extends LockStep.Servers {
 
     /**
      * Returns values to try for the settings that the build itself documents, by the names of {@code --set}. It leaves
-     * out the settings that these servers already have. Only API programs draw them, so a value may restrict clients,
-     * and the servers may reject it. None may lead to a file or a host.
+     * out the settings that these servers already have. None may lead to a file or a host.
      */
     Map<String, List<String>> documentedSettings();
+
+    /** Returns the episodes that may have a documented setting. */
+    Fit fitOf(String setting);
 
     /** Returns how an API program enables authentication; empty if it is on from the start. */
     Optional<Authentication> authentication();

@@ -12,6 +12,11 @@ import java.io.IOException;
  * a server has chosen is {@code id1}, {@code id2} and so on. A response omits what the API leaves open.
  */
 public interface SteppedApi {
+    /** The user who does not log in, and sends no token. */
+    String NO_TOKEN = "no-token";
+
+    /** The user who does not log in, and sends a token that no server has issued. */
+    String BAD_TOKEN = "bad-token";
     /** The client's half of an open call. */
     interface Call {
         /** Sends a request. Only a method that streams its requests takes more than one. */

@@ -239,7 +239,8 @@ public record ScheduleFile(
                     Matcher setting = header(SETTING, line, true, "set NAME=VALUE");
                     settings.put(setting.group(1), Secrets.seal(setting.group(1), setting.group(2)));
                 }
-                default -> addStep((system.equals(Optional.of("etcd")) ? RetiredSteps.renamed(line) : line).split(ARROW, 2));
+                default ->
+                    addStep((system.equals(Optional.of("etcd")) ? RetiredSteps.renamed(line) : line).split(ARROW, 2));
             }
         }
 

@@ -3,6 +3,7 @@ package io.schism.explore.internal.policy;
 import io.schism.lockstep.spi.api.ApiSchema.Field;
 import io.schism.lockstep.spi.api.ApiSchema.Method;
 import io.schism.lockstep.spi.api.ApiServers;
+import io.schism.lockstep.spi.api.SteppedApi;
 import io.schism.lockstep.spi.engine.ApiCalls.Reply;
 import io.schism.lockstep.spi.engine.SteppedNode;
 import io.schism.lockstep.spi.schedule.ApiCall;
@@ -13,6 +14,7 @@ import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -27,8 +29,8 @@ import shaded.schism.tools.jackson.databind.node.ObjectNode;
 
 /**
  * Calls a few services of the server's own API. Between the calls it disrupts the cluster, and then reads the state
- * back from every member. It expects no response: those are compared with the reference's. Each step delivers all
- * messages, so it applies to both builds. Single-use.
+ * back from every member. It also calls every method where the server should turn it away. It expects no response:
+ * those are compared with the reference's. Each step delivers all messages, so it applies to both builds. Single-use.
  */
 public final class ApiProgram extends SequentialScript {
     /** The first step of every program, by which its prefixes are recognized. */
@@ -47,6 +49,7 @@ public final class ApiProgram extends SequentialScript {
     private final SchemaRequests requests;
     private final Optional<ApiServers.Authentication> authentication;
     private final Consumer<Boolean> outcomes;
+    private final boolean staysAlone;
     private final List<List<Method>> focus = new ArrayList<>();
     private final List<ApiCall> drawnCalls = new ArrayList<>();
     private final Set<String> calledServices = new TreeSet<>();
@@ -75,6 +78,9 @@ public final class ApiProgram extends SequentialScript {
         this.outcomes = outcomes;
         methods = new ApiMethods(described.api());
         authentication = described.authentication();
+        staysAlone = cluster.shape().settings().keySet().stream()
+                .map(described::fitOf)
+                .anyMatch(ApiServers.Fit.LONE_PROGRAM::equals);
         memory = new ApiMemory(
                 methods,
                 authentication.map(ApiServers.Authentication::administrator).orElse(""));
@@ -111,12 +117,59 @@ public final class ApiProgram extends SequentialScript {
         while (drawnCalls.size() < (fresh ? CALLS : FURTHER_CALLS) && !cluster.ended()) {
             next();
         }
+        if (ordinaryUser().isPresent()) {
+            sweep(
+                    dice.anyOf(cluster.runningOrAll()).name(),
+                    SteppedApi.NO_TOKEN,
+                    SteppedApi.BAD_TOKEN,
+                    ordinaryUser().get());
+        }
         // The timers that the calls have set fire, and their effects must survive a restart.
         if (!cluster.ended()) {
             jump();
             restart();
             readBack();
+            loseQuorum();
         }
+    }
+
+    /** Comes last, because calls that time out together may do so in any order, which ends a comparison. */
+    private void loseQuorum() throws IOException {
+        if (cluster.running().size() > 1 && dice.chance(0.5)) {
+            Node last = dice.anyNode(0.5, SteppedNode::leads).name();
+            for (SteppedNode node : cluster.running()) {
+                if (!node.name().equals(last)) {
+                    apply(ScheduleStep.of(StepKind.STOP, node.name()));
+                }
+            }
+            sweep(last);
+            for (Method method : methods.callable()) {
+                if (dice.chance(0.3)) {
+                    apply(ScheduleStep.of(StepKind.HANG_UP, last).with(method.name()));
+                }
+            }
+            jump();
+        }
+    }
+
+    /** Calls every method once, in any order, as one of the users or else as the administrator. */
+    private void sweep(Node node, String... users) throws IOException {
+        List<Method> all = new ArrayList<>(methods.callable());
+        // Once the administrator has tried to enable authentication, each call waits for a login.
+        all.removeIf(method -> users.length == 0 && method.name().endsWith("Enable"));
+        Collections.shuffle(all, dice.random());
+        Set<String> studied = Set.copyOf(calledServices);
+        for (Method method : all) {
+            String user = users.length == 0 ? "" : dice.anyOf(List.of(users));
+            apply(new ApiCall(method.name(), user, requests.draw(method, cluster.length(), false)).at(node));
+        }
+        calledServices.retainAll(studied);
+    }
+
+    private Optional<String> ordinaryUser() {
+        return authentication
+                .map(ApiServers.Authentication::user)
+                .filter(name -> memory.values("user").contains(JsonNodeFactory.instance.stringNode(name)));
     }
 
     /** Every program puts keys, which gives the other methods something to work on. */
@@ -174,9 +227,7 @@ public final class ApiProgram extends SequentialScript {
         if (method.streamsResponses() && dice.chance(0.05)) {
             apply(ScheduleStep.of(StepKind.HANG_UP, node).with(method.name()));
         }
-        String user = authentication
-                .map(ApiServers.Authentication::user)
-                .filter(name -> memory.values("user").contains(JsonNodeFactory.instance.stringNode(name)))
+        String user = ordinaryUser()
                 .filter(name -> dice.chance(restricted.contains(ApiMethods.service(method)) ? asUser / 6 : asUser))
                 .orElse("");
         ObjectNode request = repeated.map(ApiCall::request)
@@ -186,6 +237,9 @@ public final class ApiProgram extends SequentialScript {
         Optional<Boolean> outcome = apply(call.at(node));
         outcome.ifPresent(outcomes);
         if (!reversals.isEmpty() && dice.chance(outcome.orElse(true) ? 0.05 : 0.5)) {
+            if (dice.chance(0.3)) {
+                sweep(node);
+            }
             apply(reversals.remove().at(node));
         }
     }
@@ -273,9 +327,9 @@ public final class ApiProgram extends SequentialScript {
         }
     }
 
-    /** Adds a learner, which gets some calls and is then promoted. */
+    /** Adds a learner, which gets every call and is then promoted. */
     private void grow() throws IOException {
-        if (cluster.nodeCount() > cluster.shape().size()) {
+        if (staysAlone || cluster.nodeCount() > cluster.shape().size()) {
             return;
         }
         Node learner = ClusterShape.node(cluster.nodeCount() + 1);
@@ -283,9 +337,7 @@ public final class ApiProgram extends SequentialScript {
                 StepKind.ADD_LEARNER, dice.anyOf(cluster.runningOrAll()).name(), learner));
         apply(ScheduleStep.of(StepKind.QUIESCE));
         apply(ScheduleStep.of(StepKind.SETTLE));
-        for (int i = 0; i < 6; i++) {
-            call();
-        }
+        sweep(learner);
         apply(ScheduleStep.of(
                 StepKind.PROMOTE,
                 dice.anyNode(1, node -> !node.name().equals(learner)).name(),

@@ -251,10 +251,8 @@ public final class LockStepScenario {
     private static List<LockStepScenario> ofDiskFaults(Family<RecoveryScenarios> family, LockStep.Servers servers) {
         List<LockStepScenario> scenarios = new ArrayList<>(List.of(
                 family.scenario(RecoveryScenarios::tearWrites, "tear-writes"),
-                family.scenario(steps -> steps.interruptTruncating(StepKind.FAIL_AT), "fail-truncate")));
-        if (servers instanceof EmbeddedServers) {
-            scenarios.add(family.scenario(steps -> steps.interruptInstalling(StepKind.FAIL_AT), "fail-install"));
-        }
+                family.scenario(steps -> steps.interruptTruncating(StepKind.FAIL_AT), "fail-truncate"),
+                family.scenario(steps -> steps.interruptInstalling(StepKind.FAIL_AT), "fail-install")));
         if (!servers.maintenance().isEmpty()) {
             scenarios.add(family.scenario(steps -> steps.interruptMaintenance(StepKind.FAIL_AT), "fail-maintenance"));
         }

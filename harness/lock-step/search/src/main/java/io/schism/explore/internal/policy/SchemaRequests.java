@@ -24,7 +24,12 @@ import shaded.schism.tools.jackson.databind.node.ObjectNode;
 final class SchemaRequests {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final int MAX_DEPTH = 4;
-    private static final List<String> KEYS = List.of("a", "a/1", "a/2", "b", "b/1", "c", "d");
+
+    /** The ordinary user has no right to the last. */
+    private static final List<String> KEYS = List.of("a", "a/1", "a/2", "b", "b/1", "c", "x");
+
+    /** How often a number is extreme, or a name or an ID is one that nothing has. */
+    private static final double ODD = 0.04;
 
     /** As a key and as the end of a range, it leaves that side open. */
     private static final String UNBOUNDED = "\0";
@@ -185,6 +190,8 @@ final class SchemaRequests {
         List<JsonNode> known = memory.values(topic);
         if (given.containsKey(topic)) {
             return Optional.of(given.get(topic));
+        } else if (methods.creator(topic).isPresent() && chance(ODD)) {
+            return Optional.of(field.type() == ApiSchema.Type.NUMBER ? JSON.numberNode(999) : JSON.stringNode("none"));
         } else if (methods.creator(topic).isPresent() || (field.type() == ApiSchema.Type.MESSAGE && !known.isEmpty())) {
             return known.isEmpty() ? Optional.empty() : Optional.of(known.get(recent(known.size())));
         }
@@ -201,8 +208,6 @@ final class SchemaRequests {
     private JsonNode number(String topic) {
         if (topic.matches("(member|target)id")) {
             return JSON.stringNode(ClusterShape.node(1 + random.nextInt(nodes)).name());
-        } else if (topic.endsWith("ttl")) {
-            return JSON.numberNode(anyOf(List.of(1, 5, 60, 600, 9000, 9000)));
         } else if (topic.matches(".*rev(ision)?")) {
             long oldest = memory.oldestRevision();
             long latest = memory.revision();
@@ -210,6 +215,10 @@ final class SchemaRequests {
                     ? anyOf(List.of(oldest - 1, oldest, latest + 1))
                     : oldest + recent((int) (latest - oldest + 1));
             return JSON.numberNode(revision);
+        } else if (chance(ODD)) {
+            return JSON.numberNode(anyOf(List.of(-1L, Long.MAX_VALUE)));
+        } else if (topic.endsWith("ttl")) {
+            return JSON.numberNode(anyOf(List.of(1, 5, 60, 600, 9000, 9000)));
         }
         return JSON.numberNode(anyOf(List.of(0, 1, 1, 2, 3, 100)));
     }

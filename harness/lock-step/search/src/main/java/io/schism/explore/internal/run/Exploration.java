@@ -192,10 +192,12 @@ public final class Exploration {
                 search.focusOn(options.focus());
                 addScenarios(search, pool, scope);
                 addPrograms(search, pool, compared, scope);
+                SettingSpace drawn = ProgramGuide.settingSpace(
+                        pool, compared.map(Reference::pool).orElse(pool));
                 if (compared.isEmpty()) {
-                    failures.searchAlone(search, variants);
+                    failures.searchAlone(search, drawn);
                 } else {
-                    failures.searchAgainst(compared.get(), search, variants);
+                    failures.searchAgainst(compared.get(), search, drawn);
                 }
                 inconclusive.finish(failures.found().isEmpty());
                 scope.inspectDisks(pool);

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.api.system.SettingSpace;
 import io.schism.explore.internal.policy.ApiMethods;
 import io.schism.explore.internal.policy.ApiProgram;
 import io.schism.explore.internal.policy.ChoicePlayer;
@@ -38,7 +39,7 @@ public final class ProgramGuide implements SearchGuide {
     private final ProgramTotals totals;
     private final int interval;
     private final int opening;
-    private final Map<String, List<String>> documented = new TreeMap<>();
+    private final Map<String, List<String>> documented;
 
     /** Knows the ways to changed lines that only programs offer. */
     private final ChangeGuide returns = new ChangeGuide(1);
@@ -59,10 +60,34 @@ public final class ProgramGuide implements SearchGuide {
         this.totals = totals;
         interval = tested.equals(reference) ? LONE_INTERVAL : COMPARED_INTERVAL;
         opening = scenarios / (interval - 1);
-        Map<String, String> usual = tested.settingSpace().usual();
-        described = (ApiServers) reference.servers(usual);
+        described = (ApiServers) reference.servers(tested.settingSpace().usual());
+        documented = documentedByBoth(tested, reference);
+        totals.offer(new ApiMethods(described.api()).callable().size(), documented.keySet());
+    }
+
+    /** Returns the settings of the episodes that are no programs, with the documented ones that fit any episode. */
+    public static SettingSpace settingSpace(EpisodePool tested, EpisodePool reference) {
+        SettingSpace space = tested.settingSpace();
+        if (tested.servers(space.usual()) instanceof ApiServers own
+                && !((ApiServers) reference.servers(space.usual()))
+                        .api()
+                        .methods()
+                        .isEmpty()) {
+            for (var setting : documentedByBoth(tested, reference).entrySet()) {
+                if (own.fitOf(setting.getKey()) == ApiServers.Fit.ANY_EPISODE
+                        && !space.names().contains(setting.getKey())) {
+                    space = space.sometimes(setting.getKey(), setting.getValue().getLast());
+                }
+            }
+        }
+        return space;
+    }
+
+    private static Map<String, List<String>> documentedByBoth(EpisodePool tested, EpisodePool reference) {
+        Map<String, List<String>> documented = new TreeMap<>();
         if (!tested.keepsSettings()) {
-            documented.putAll(described.documentedSettings());
+            Map<String, String> usual = tested.settingSpace().usual();
+            documented.putAll(((ApiServers) reference.servers(usual)).documentedSettings());
             // The tested build leaves out what it no longer has, and what the user has set.
             documented
                     .keySet()
@@ -70,7 +95,7 @@ public final class ProgramGuide implements SearchGuide {
                             .documentedSettings()
                             .keySet());
         }
-        totals.offer(new ApiMethods(described.api()).callable().size(), documented.keySet());
+        return documented;
     }
 
     /** Returns whether an episode is a program. */
@@ -109,7 +134,9 @@ public final class ProgramGuide implements SearchGuide {
             Map<String, String> settings = new HashMap<>(drawn.settings());
             double share = 0.15 + 0.35 * random.nextDouble();
             documented.forEach((name, values) -> {
-                if (random.nextDouble() < share) {
+                if (described.fitOf(name) == ApiServers.Fit.LONE_PROGRAM
+                        ? voters == 1 && random.nextBoolean()
+                        : random.nextDouble() < share) {
                     settings.putIfAbsent(name, values.get(random.nextInt(values.size())));
                 }
             });

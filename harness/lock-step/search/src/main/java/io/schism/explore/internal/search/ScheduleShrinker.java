@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ShrinkTrial.Item;
+import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.lockstep.spi.engine.ApplicationClients;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
@@ -42,9 +43,6 @@ public final class ScheduleShrinker {
     private final BooleanSupplier proceed;
     private final Set<ShrinkTrial> tried = new HashSet<>();
 
-    /** Whether the original is an API program, whose settings remain after its last call is gone. */
-    private final boolean program;
-
     private Hit best;
     private ShrinkTrial current;
 
@@ -60,7 +58,6 @@ public final class ScheduleShrinker {
         this.proceed = proceed;
         best = hit;
         current = trialOf(hit);
-        program = current.hasCalls();
     }
 
     /**
@@ -84,7 +81,7 @@ public final class ScheduleShrinker {
         // Each call runs on both builds, and a drawn timer can make every step slow.
         var unusedCalls = indexOfFailing(current.withFewerCalls());
         var unusedSettings =
-                indexOfFailing(withoutSettingsOfProgram().stream().limit(1).toList());
+                indexOfFailing(withoutDocumentedSettings().stream().limit(1).toList());
         var unusedSuffix = indexOfFailing(suffixes());
         var unusedRaces = indexOfFailing(withLastRace());
         var unusedMessages = indexOfFailing(withoutMessages());
@@ -246,22 +243,22 @@ public final class ScheduleShrinker {
     }
 
     private List<ShrinkTrial> simplerSettings() {
-        List<ShrinkTrial> trials = new ArrayList<>(withoutSettingsOfProgram());
+        List<ShrinkTrial> trials = new ArrayList<>(withoutDocumentedSettings());
         pool.settingSpace()
                 .simplerThan(current.shape().settings())
                 .forEach(settings -> trials.add(current.withSettings(settings)));
         return trials;
     }
 
-    /** Drops the settings that only an API program draws: all of them, and then each. */
-    private List<ShrinkTrial> withoutSettingsOfProgram() {
+    /** Drops the settings that come from the build's documentation: all of them, and then each. */
+    private List<ShrinkTrial> withoutDocumentedSettings() {
         Map<String, String> drawn = current.shape().settings();
         List<ShrinkTrial> trials = new ArrayList<>();
-        Set<String> ofProgram = new TreeSet<>(drawn.keySet());
-        ofProgram.removeAll(pool.settingSpace().names());
-        if (program && !ofProgram.isEmpty()) {
-            trials.add(current.withSettings(without(drawn, ofProgram)));
-            ofProgram.forEach(name -> trials.add(current.withSettings(without(drawn, Set.of(name)))));
+        Set<String> documented = new TreeSet<>(drawn.keySet());
+        documented.removeAll(pool.settingSpace().names());
+        if (pool.servers(drawn) instanceof ApiServers && !documented.isEmpty()) {
+            trials.add(current.withSettings(without(drawn, documented)));
+            documented.forEach(name -> trials.add(current.withSettings(without(drawn, Set.of(name)))));
         }
         return trials;
     }

@@ -88,7 +88,7 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
         return new ShrinkTrial(shape.withSettings(settings), items);
     }
 
-    boolean hasCalls() {
+    private boolean hasCalls() {
         return items.stream().anyMatch(item -> item.step().kind() == StepKind.CALL);
     }
 

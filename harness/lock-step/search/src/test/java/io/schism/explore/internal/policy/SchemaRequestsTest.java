@@ -63,8 +63,7 @@ class SchemaRequestsTest {
         succeed(ADD, named("q"));
 
         assertThat(requests.firstNeededFor(SEND)).isEqualTo(SEND);
-        assertThat(draws(SEND))
-                .allMatch(request -> request.path("queue").asString().equals("q"));
+        assertThat(draws(SEND)).map(request -> request.path("queue").asString()).containsOnly("q", "none");
         assertThat(draws(DELETE)).containsOnly(named("q"));
         assertThat(draws(ADD)).doesNotHaveDuplicates().doesNotContain(named("q"));
     }
@@ -87,7 +86,7 @@ class SchemaRequestsTest {
         for (String field : List.of("urgent", "priority", "nested", "reply_url")) {
             assertThat(drawn).anyMatch(request -> request.has(field)).anyMatch(request -> !request.has(field));
         }
-        assertThat(drawn.toString()).doesNotContain("relay_host", "spool_file");
+        assertThat(drawn.toString()).contains(":-1", ":" + Long.MAX_VALUE).doesNotContain("relay_host", "spool_file");
         assertThat(drawn.stream().flatMap(request -> request.findValuesAsString("reply_url").stream()))
                 .allMatch(url -> url.matches("n[7-9]"));
     }

@@ -16,7 +16,9 @@ class FlagValuesTest {
               --sweep-interval
                 Waits.
               --sweep-mode 'slow'
-                One of: slow|fast.
+                One of: slow|fast. With 'slow', see 'batch-size'.
+              --detail 'basic'
+                Specify 'full' for more.
               --spool-dir 'true'
                 A place.
               --relay-port '80'
@@ -40,6 +42,8 @@ class FlagValuesTest {
             Unsafe feature:
               --skip-syncs 'false'
                 Loses data.
+              --force-start 'false'
+                Forgets the peers.
             """;
 
     @Test
@@ -50,6 +54,8 @@ class FlagValuesTest {
                         "batch-size", List.of("1", "2", "5", "10"),
                         "sweep-interval", List.of("10ms", "1s", "5s"),
                         "sweep-mode", List.of("fast"),
+                        "detail", List.of("full"),
+                        "force-start", List.of("true"),
                         "log-level", List.of("debug"),
                         "NewIndex", List.of("false")));
     }
