@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,19 +68,60 @@ class ArchitectureTest {
             "kubernetes",
             "command");
 
+    private static final String ENGINE = "io.schism.lockstep.spi.engine";
+
+    /** The packages of the lock-step engine, likewise. */
+    private static final List<String> ENGINE_LAYERS =
+            List.of("log", "embedded", "workspace", "cluster", "checks", "steps", "episode", "pool");
+
     @Test
     void packagesOfNightlyUseOnlyLowerOnes() {
-        String prefix = "io.schism.nightly.internal.";
+        checkLayers("io.schism.nightly.internal.", NIGHTLY_LAYERS);
+    }
+
+    @Test
+    void packagesOfTheLockStepEngineUseOnlyLowerOnes() {
+        checkLayers(ENGINE + ".", ENGINE_LAYERS);
+    }
+
+    private static void checkLayers(String prefix, List<String> names) {
         LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
-        for (String name : NIGHTLY_LAYERS) {
+        for (String name : names) {
             layers = layers.layer(name).definedBy(prefix + name);
         }
-        for (int i = 0; i < NIGHTLY_LAYERS.size(); i++) {
-            layers = layers.whereLayer(NIGHTLY_LAYERS.get(i))
-                    .mayOnlyAccessLayers(NIGHTLY_LAYERS.subList(0, i + 1).toArray(String[]::new));
+        for (int i = 0; i < names.size(); i++) {
+            layers = layers.whereLayer(names.get(i))
+                    .mayOnlyAccessLayers(names.subList(0, i + 1).toArray(String[]::new));
         }
         layers.ensureAllClassesAreContainedInArchitecture()
                 .check(CLASSES.that(JavaClass.Predicates.resideInAPackage(prefix + ".")));
+    }
+
+    @Test
+    void theLockStepEngineHasOneOwnerAndNoClassCycle() {
+        JavaClasses engine = CLASSES.that(inPackages(ENGINE + ".."));
+
+        slices().assignedFrom(new SlicePerClass()).should().beFreeOfCycles().check(engine);
+        noFields()
+                .that()
+                .areDeclaredInClassesThat(inPackages(ENGINE + ".cluster", ENGINE + ".log"))
+                .and()
+                .areNotStatic()
+                .and()
+                .doNotHaveModifier(JavaModifier.SYNTHETIC)
+                .should()
+                .notBePrivate()
+                .check(engine);
+        noClasses()
+                .that(inPackages(ENGINE + ".steps"))
+                .should()
+                .dependOnClassesThat(inPackages(ENGINE + ".checks"))
+                .check(engine);
+        noClasses()
+                .that(inPackages(ENGINE + ".checks"))
+                .should()
+                .accessTargetWhere(calls(".*\\.(SteppedCluster|ClientInputs|StoreInputs)\\..*"))
+                .check(engine);
     }
 
     @ParameterizedTest
@@ -286,6 +328,27 @@ class ArchitectureTest {
         @Override
         public String getDescription() {
             return "the packages of io.schism";
+        }
+    }
+
+    /** Counts a nested class as its outermost one, and a permitted subtype as its sealed interface. */
+    private static final class SlicePerClass implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            if (!type.getName().startsWith(ENGINE)) {
+                return SliceIdentifier.ignore();
+            }
+            Class<?> outermost = type.reflect().getNestHost();
+            return SliceIdentifier.of(Stream.of(outermost.getInterfaces())
+                    .filter(Class::isSealed)
+                    .findFirst()
+                    .orElse(outermost)
+                    .getSimpleName());
+        }
+
+        @Override
+        public String getDescription() {
+            return "the classes of " + ENGINE;
         }
     }
 

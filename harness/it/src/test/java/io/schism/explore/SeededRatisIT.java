@@ -6,7 +6,7 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.lockstep.LockStep;
-import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.File;
 import java.io.IOException;

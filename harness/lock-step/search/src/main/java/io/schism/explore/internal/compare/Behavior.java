@@ -1,9 +1,9 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.checkers.raft.RaftEvent;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.NodeActivity;
-import io.schism.lockstep.spi.engine.NodeActivity.Aspect;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.log.NodeActivity;
+import io.schism.lockstep.spi.engine.log.NodeActivity.Aspect;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import io.schism.api.spi.application.ApplicationChecker;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.IOException;

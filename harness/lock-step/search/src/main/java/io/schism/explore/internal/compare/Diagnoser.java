@@ -3,7 +3,7 @@ package io.schism.explore.internal.compare;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Cutoff;
+import io.schism.lockstep.spi.engine.pool.Cutoff;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Needs;

@@ -2,8 +2,8 @@ package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Cutoff;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.pool.Cutoff;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;

@@ -1,9 +1,10 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.SetupOptions;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.cluster.SetupOptions;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.episode.Stepper;
+import io.schism.lockstep.spi.engine.log.EpisodeLog;
 import io.schism.lockstep.spi.process.Preemption.Chooser;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
@@ -29,7 +30,7 @@ final class OtherWindows {
     static final int MAX_TOTAL_STEPS = 40_000;
 
     private final List<ScheduleStep> steps;
-    private final Episode.Park park;
+    private final EpisodeLog.Park park;
     private final Reference reference;
 
     /** The index of the {@code park} step. */
@@ -38,7 +39,7 @@ final class OtherWindows {
     /** The index of the step in which the thread parked. */
     private final int parking;
 
-    private OtherWindows(Episode episode, Episode.Park park, Reference reference) {
+    private OtherWindows(Episode episode, EpisodeLog.Park park, Reference reference) {
         this.reference = reference;
         steps = episode.steps();
         this.park = park;
@@ -57,7 +58,7 @@ final class OtherWindows {
      */
     static Optional<List<Stepper.Script>> of(Hit hit, Reference reference, Episode replay) throws IOException {
         List<Stepper.Script> scripts = new ArrayList<>();
-        for (Episode.Park park : replay.parksMissedOf(hit.episode(), hit.step())) {
+        for (EpisodeLog.Park park : replay.parksMissedOf(hit.episode(), hit.step())) {
             OtherWindows windows = new OtherWindows(hit.episode(), park, reference);
             if (windows.steps.get(windows.parking).kind() == StepKind.UNPARK) {
                 return Optional.empty();

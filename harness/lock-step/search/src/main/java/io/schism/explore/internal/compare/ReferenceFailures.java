@@ -1,7 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.checkers.Verdict;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import java.io.IOException;
 import java.util.HashSet;

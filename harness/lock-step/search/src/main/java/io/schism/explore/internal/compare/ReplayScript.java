@@ -1,9 +1,9 @@
 package io.schism.explore.internal.compare;
 
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.SetupOptions;
-import io.schism.lockstep.spi.engine.SteppedNode;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.cluster.SetupOptions;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.episode.Stepper;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;

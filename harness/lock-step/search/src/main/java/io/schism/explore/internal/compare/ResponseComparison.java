@@ -2,7 +2,7 @@ package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.compare.Responses.Received;
 import io.schism.explore.internal.compare.Responses.Request;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;

@@ -5,7 +5,7 @@ import io.schism.base.spi.text.Texts;
 import io.schism.checkers.Anomaly;
 import io.schism.explore.internal.compare.Responses.Received;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.results.spi.verdict.Failure;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.base.spi.json.Json;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.NodeActivity;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.log.NodeActivity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

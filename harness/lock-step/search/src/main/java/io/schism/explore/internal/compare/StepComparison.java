@@ -1,7 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.compare.Behavior.Variable;
-import io.schism.lockstep.spi.engine.NodeActivity;
+import io.schism.lockstep.spi.engine.log.NodeActivity;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.core.spi.verdict.UserSettings;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.LockStep;
-import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.results.spi.spec.Need;

@@ -1,6 +1,6 @@
 package io.schism.explore.internal.policy;
 
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.episode.Stepper;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

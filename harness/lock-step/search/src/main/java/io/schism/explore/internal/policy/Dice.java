@@ -1,6 +1,6 @@
 package io.schism.explore.internal.policy;
 
-import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;

@@ -1,10 +1,10 @@
 package io.schism.explore.internal.policy;
 
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.lockstep.spi.engine.HeldMessages.Held;
-import io.schism.lockstep.spi.engine.MemberTransitions.MemberTransition;
-import io.schism.lockstep.spi.engine.RetriedWrites.WriteState;
-import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.HeldMessages.Held;
+import io.schism.lockstep.spi.engine.cluster.MemberTransitions.MemberTransition;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.WriteState;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.util.List;

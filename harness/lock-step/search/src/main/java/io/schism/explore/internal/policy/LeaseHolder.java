@@ -3,7 +3,7 @@ package io.schism.explore.internal.policy;
 import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.KeepAlive;
 import io.schism.checkers.store.StoreRequest.Put;
-import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;

@@ -4,7 +4,7 @@ import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.change.SourceFunction;
-import io.schism.lockstep.spi.engine.StoreLimits;
+import io.schism.lockstep.spi.engine.steps.StoreLimits;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;

@@ -1,9 +1,9 @@
 package io.schism.explore.internal.policy;
 
 import io.schism.checkers.store.StoreRequest;
-import io.schism.lockstep.spi.engine.HeldMessages.Held;
-import io.schism.lockstep.spi.engine.RetriedWrites.WriteState;
-import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.HeldMessages.Held;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.WriteState;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.RequestText;

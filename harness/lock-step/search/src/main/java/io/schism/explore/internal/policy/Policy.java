@@ -1,6 +1,6 @@
 package io.schism.explore.internal.policy;
 
-import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.schism.explore.internal.policy;
 
-import io.schism.lockstep.spi.engine.AcknowledgedMembers;
-import io.schism.lockstep.spi.engine.ApiCalls;
-import io.schism.lockstep.spi.engine.HeldMessages;
-import io.schism.lockstep.spi.engine.RetriedWrites;
-import io.schism.lockstep.spi.engine.SteppedNode;
-import io.schism.lockstep.spi.engine.Stepper;
-import io.schism.lockstep.spi.engine.StoreClients;
+import io.schism.lockstep.spi.engine.cluster.AcknowledgedMembers;
+import io.schism.lockstep.spi.engine.cluster.ApiCalls;
+import io.schism.lockstep.spi.engine.cluster.HeldMessages;
+import io.schism.lockstep.spi.engine.cluster.RetriedWrites;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.StoreClients;
+import io.schism.lockstep.spi.engine.episode.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;

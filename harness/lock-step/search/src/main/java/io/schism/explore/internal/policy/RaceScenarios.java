@@ -1,7 +1,7 @@
 package io.schism.explore.internal.policy;
 
 import io.schism.explore.internal.policy.ChangedSites.Relation;
-import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
 import io.schism.lockstep.spi.process.Preemption;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

@@ -1,7 +1,7 @@
 package io.schism.explore.internal.policy;
 
-import io.schism.lockstep.spi.engine.HeldMessages.Held;
-import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.HeldMessages.Held;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.nemesis.control.Node;

@@ -1,8 +1,8 @@
 package io.schism.explore.internal.policy;
 
 import io.schism.linux.spi.disk.PowerCut;
-import io.schism.lockstep.spi.engine.FileSite;
-import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
+import io.schism.lockstep.spi.engine.workspace.FileSite;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;

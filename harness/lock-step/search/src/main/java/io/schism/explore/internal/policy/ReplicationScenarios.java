@@ -1,9 +1,9 @@
 package io.schism.explore.internal.policy;
 
-import io.schism.lockstep.spi.engine.HeldMessages.Held;
-import io.schism.lockstep.spi.engine.RetriedWrites.WriteState;
-import io.schism.lockstep.spi.engine.SteppedNode;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.cluster.HeldMessages.Held;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.WriteState;
+import io.schism.lockstep.spi.engine.episode.Stepper;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;

@@ -12,7 +12,7 @@ import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreRequest.Revoke;
 import io.schism.checkers.store.StoreRequest.Txn;
-import io.schism.lockstep.spi.engine.StoreClients;
+import io.schism.lockstep.spi.engine.cluster.StoreClients;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;

@@ -8,7 +8,7 @@ import io.schism.checkers.store.StoreRequest.Compact;
 import io.schism.checkers.store.StoreRequest.Delete;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.WatchOptions;
-import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.cluster.SteppedNode;
 import io.schism.lockstep.spi.schedule.RequestText;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;

@@ -6,7 +6,8 @@ import io.schism.api.spi.application.UnsyncedFiles;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.log.EpisodeLog;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Opening;
@@ -48,7 +49,7 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
         events.add(
                 episode.stepOf(failure) == 0 ? "A cluster of " + members + " was forming." : "n1 led " + members + ".");
 
-        List<Episode.Milestone> before = episode.milestones().stream()
+        List<EpisodeLog.Milestone> before = episode.milestones().stream()
                 .filter(milestone -> milestone.step() <= hit.step())
                 .distinct()
                 .toList();

@@ -21,8 +21,9 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.checks.ListCheck;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
@@ -346,7 +347,7 @@ final class LockStepRun {
                 HistoryArchive.of(history),
                 Optional.of(target.system()),
                 Optional.empty(), // the reference or a control run explains a failure, not the known bugs
-                List.of(episode.map(Episode::checker).orElse(Episode.HISTORY_CHECKER)),
+                List.of(episode.map(Episode::checker).orElse(ListCheck.CHECKER)),
                 Budget.ofDefaults(),
                 observed,
                 comparisons);

@@ -17,11 +17,12 @@ import io.schism.explore.internal.compare.Catalog;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.LockStep;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.SetupOptions;
-import io.schism.lockstep.spi.engine.Stepper;
-import io.schism.lockstep.spi.engine.StoreLimits;
+import io.schism.lockstep.spi.engine.cluster.SetupOptions;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.episode.Stepper;
+import io.schism.lockstep.spi.engine.log.EpisodeLog;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
+import io.schism.lockstep.spi.engine.steps.StoreLimits;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
@@ -247,7 +248,7 @@ public final class ScheduleReplay {
     /** Returns why an episode has not tested what the schedule has recorded. */
     private Optional<String> shortfallOf(Optional<Played> played) {
         return played.flatMap(done -> done.episode.stuck())
-                .map(Episode.Stuck::describe)
+                .map(EpisodeLog.Stuck::describe)
                 .or(() -> played.flatMap(Played::skipped).map(found -> "the replay diverged: " + found.description()))
                 .or(
                         () -> played.filter(done ->

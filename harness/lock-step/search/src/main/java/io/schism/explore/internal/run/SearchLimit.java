@@ -1,6 +1,6 @@
 package io.schism.explore.internal.run;
 
-import io.schism.lockstep.spi.engine.Cutoff;
+import io.schism.lockstep.spi.engine.pool.Cutoff;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

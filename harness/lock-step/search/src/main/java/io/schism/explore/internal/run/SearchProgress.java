@@ -2,7 +2,7 @@ package io.schism.explore.internal.run;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.explore.internal.search.SearchTotals;
-import io.schism.lockstep.spi.engine.Cutoff;
+import io.schism.lockstep.spi.engine.pool.Cutoff;
 import java.util.function.Consumer;
 
 /** What a search is doing, and whether it may go on. Thread-safe. */

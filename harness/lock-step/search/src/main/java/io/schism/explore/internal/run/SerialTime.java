@@ -1,6 +1,6 @@
 package io.schism.explore.internal.run;
 
-import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 

@@ -1,8 +1,8 @@
 package io.schism.explore.internal.search;
 
 import io.schism.explore.internal.policy.ApiProgram;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.ReachedLines;
+import io.schism.lockstep.spi.engine.cluster.ReachedLines;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

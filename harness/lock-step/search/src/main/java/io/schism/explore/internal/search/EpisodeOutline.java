@@ -8,10 +8,10 @@ import io.schism.api.spi.application.ReplicaEvent;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.ApplicationClients;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.HeldMessages;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.cluster.ApplicationClients;
+import io.schism.lockstep.spi.engine.cluster.HeldMessages;
+import io.schism.lockstep.spi.engine.episode.Stepper;
+import io.schism.lockstep.spi.engine.log.EpisodeLog;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.CommandText;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
@@ -101,7 +101,7 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
             History history = hit.episode().history();
             for (Operation operation : history.operations()) {
                 boolean ofReplica = hit.failure().nodes().contains(operation.source())
-                        && Episode.stepAt(operation.time()) <= hit.step();
+                        && EpisodeLog.stepAt(operation.time()) <= hit.step();
                 if (operation.type() == Operation.Type.INVOKE) {
                     ApplicationCall.of(operation)
                             .filter(call -> call.route() == Route.WRITE)

@@ -1,8 +1,8 @@
 package io.schism.explore.internal.search;
 
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.episode.Stepper;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package io.schism.explore.internal.search;
 
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.results.spi.verdict.Trials;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.schism.explore.internal.search;
 
 import io.schism.base.spi.text.Formats;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.lockstep.spi.schedule.ApiCall;
 import io.schism.lockstep.spi.schedule.StepKind;
 import java.util.HashSet;

@@ -4,10 +4,11 @@ import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ShrinkTrial.Item;
 import io.schism.lockstep.spi.api.ApiServers;
-import io.schism.lockstep.spi.engine.ApplicationClients;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.cluster.ApplicationClients;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.episode.Stepper;
+import io.schism.lockstep.spi.engine.log.EpisodeLog;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.RequestText;
@@ -183,7 +184,7 @@ public final class ScheduleShrinker {
     /** Removes the first steps. Their last leader takes the place of the first. */
     private ShrinkTrial startingAfter(int step) {
         Node leader = best.episode().roles().stream()
-                .filter(change -> change.role() == RoleChange.Role.LEADER && Episode.stepAt(change.time()) <= step)
+                .filter(change -> change.role() == RoleChange.Role.LEADER && EpisodeLog.stepAt(change.time()) <= step)
                 .map(change -> new Node(change.node()))
                 .reduce(ClusterShape.node(1), (earlier, later) -> later);
         return current.without(item -> item.number() <= step).swapping(leader, ClusterShape.node(1));
@@ -193,7 +194,7 @@ public final class ScheduleShrinker {
     private List<ShrinkTrial> withoutPrefix() {
         List<ShrinkTrial> trials = new ArrayList<>();
         for (RoleChange change : best.episode().roles()) {
-            int step = Episode.stepAt(change.time());
+            int step = EpisodeLog.stepAt(change.time());
             if (change.role() == RoleChange.Role.LEADER
                     && step > 0
                     && step < current.steps().size()) {

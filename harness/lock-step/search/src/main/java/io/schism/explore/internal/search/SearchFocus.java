@@ -2,7 +2,7 @@ package io.schism.explore.internal.search;
 
 import io.schism.checkers.UsageException;
 import io.schism.lockstep.LockStep;
-import io.schism.lockstep.spi.engine.StoreLimits;
+import io.schism.lockstep.spi.engine.steps.StoreLimits;
 import io.schism.lockstep.spi.schedule.EpisodeKind;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.StepKind;

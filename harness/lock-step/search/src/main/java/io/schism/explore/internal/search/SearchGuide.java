@@ -2,7 +2,7 @@ package io.schism.explore.internal.search;
 
 import io.schism.explore.internal.policy.LockStepScenario;
 import io.schism.lockstep.spi.change.SourceFunction;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import java.util.List;

@@ -2,10 +2,11 @@ package io.schism.explore.internal.search;
 
 import io.schism.checkers.store.StoreRequest;
 import io.schism.explore.internal.policy.ApiMethods;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.HeldMessages.Held;
-import io.schism.lockstep.spi.engine.SetupOptions;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.cluster.HeldMessages.Held;
+import io.schism.lockstep.spi.engine.cluster.SetupOptions;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.episode.Stepper;
+import io.schism.lockstep.spi.engine.log.EpisodeLog;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.RequestText;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
@@ -157,7 +158,7 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
     private static ScheduleStep delivery(Stepper cluster, ScheduleStep original, int cause) {
         List<ScheduleStep> sentThen = new ArrayList<>();
         for (Held held : cluster.messages().like(original)) {
-            if (Episode.stepAt(held.sentTime()) == cause) {
+            if (EpisodeLog.stepAt(held.sentTime()) == cause) {
                 sentThen.add(cluster.messages().stepFor(held));
             }
         }

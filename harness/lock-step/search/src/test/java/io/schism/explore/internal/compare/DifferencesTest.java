@@ -3,7 +3,7 @@ package io.schism.explore.internal.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.internal.search.SearchGuide;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.comparison.SideBySide.StepRow;

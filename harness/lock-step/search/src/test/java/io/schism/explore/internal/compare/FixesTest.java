@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.schism.explore.internal.search.EpisodeSource;
-import io.schism.lockstep.spi.engine.Cutoff;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.episode.Stepper;
+import io.schism.lockstep.spi.engine.pool.Cutoff;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import io.schism.results.spi.verdict.Trials;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.explore.internal.compare.ResponseFindings.Finding;
-import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import java.io.IOException;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.schism.explore.internal.compare;
 
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.episode.Stepper;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.toy.ToyStore;

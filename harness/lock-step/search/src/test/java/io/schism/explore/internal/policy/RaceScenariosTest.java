@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.RacyStore;
 import io.schism.lockstep.spi.change.SourceFunction;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.episode.Episode;
+import io.schism.lockstep.spi.engine.episode.Stepper;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.StepKind;
 import java.io.IOException;

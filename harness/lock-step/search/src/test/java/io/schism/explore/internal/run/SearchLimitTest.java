@@ -2,7 +2,7 @@ package io.schism.explore.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.lockstep.spi.engine.Cutoff;
+import io.schism.lockstep.spi.engine.pool.Cutoff;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

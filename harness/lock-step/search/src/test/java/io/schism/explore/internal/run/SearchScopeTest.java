@@ -7,7 +7,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.RacyStore;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
-import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.pool.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.ScheduleFile;

@@ -3,7 +3,7 @@ package io.schism.explore.internal.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.internal.search.SearchGuide.Proposal;
-import io.schism.lockstep.spi.engine.ReachedLines;
+import io.schism.lockstep.spi.engine.cluster.ReachedLines;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import java.util.Collections;
