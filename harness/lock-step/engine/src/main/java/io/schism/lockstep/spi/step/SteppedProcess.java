@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -79,7 +78,7 @@ public final class SteppedProcess implements AutoCloseable {
     private int pinnedBits = Byte.SIZE;
     private Map<Long, Long> variables = Map.of();
     private OptionalInt exitStatus = OptionalInt.empty();
-    private @Nullable Runnable exitHook;
+    private Runnable exitHook = () -> {};
 
     /** Set at the exit stop. From then on, {@code /proc} shows a stale system call, which would look like idleness. */
     private boolean exiting;
@@ -319,8 +318,7 @@ public final class SteppedProcess implements AutoCloseable {
 
     /**
      * Sets an action that runs within {@link #awaitIdle} when the process is about to end, and can still
-     * {@linkplain #readMemory read its memory}. It may not run after a kill. Call this before the first
-     * {@link #awaitIdle}.
+     * {@linkplain #readMemory read its memory}. It may not run after a kill.
      */
     public void beforeExit(Runnable action) {
         exitHook = action;
@@ -333,7 +331,7 @@ public final class SteppedProcess implements AutoCloseable {
         } else if (event instanceof Event.Exiting) {
             exiting = true;
             try {
-                Objects.requireNonNull(exitHook).run();
+                exitHook.run();
             } finally {
                 tracer.resume();
             }
@@ -343,9 +341,7 @@ public final class SteppedProcess implements AutoCloseable {
             for (Map.Entry<Long, Long> variable : variables.entrySet()) {
                 GlobalVariables.replace(tracer.pid(), variable.getKey(), variable.getValue());
             }
-            if (exitHook != null) {
-                tracer.stopAtExit();
-            }
+            tracer.stopAtExit();
             tracer.resume();
         }
         return !(event instanceof Event.None);
