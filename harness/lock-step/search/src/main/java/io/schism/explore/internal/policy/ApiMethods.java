@@ -1,5 +1,6 @@
 package io.schism.explore.internal.policy;
 
+import java.util.regex.Pattern;
 import io.schism.lockstep.spi.api.ApiSchema;
 import io.schism.lockstep.spi.api.ApiSchema.Field;
 import io.schism.lockstep.spi.api.ApiSchema.Method;
@@ -9,6 +10,10 @@ import java.util.Optional;
 
 /** Guesses the roles of methods and fields from their names. A wrong guess only makes calls fail. Immutable. */
 public record ApiMethods(ApiSchema schema) {
+    private static final Pattern READS = Pattern.compile("/(Range|Hash.*|Leader|.*(Get|List|Status|Leases|TimeToLive))$");
+    private static final Pattern CREATES = Pattern.compile("/[A-Z][a-z]+(Add|Grant)$");
+    private static final Pattern NOUN = Pattern.compile(".*/(.[a-z]*).*");
+
     /** Returns the methods that a program may call. The client logs in by itself. */
     public List<Method> callable() {
         return schema.methods().stream()
@@ -32,7 +37,7 @@ public record ApiMethods(ApiSchema schema) {
 
     /** Returns whether a method changes nothing. */
     public static boolean reads(String method) {
-        return method.matches(".*/(Range|Hash.*|Leader|.*(Get|List|Status|Leases|TimeToLive))");
+        return READS.matcher(method).find();
     }
 
     static boolean removes(Method method) {
@@ -48,7 +53,7 @@ public record ApiMethods(ApiSchema schema) {
     /** Returns the method that creates a thing, such as {@code LeaseGrant} for {@code lease}. */
     Optional<Method> creator(String topic) {
         return schema.methods().stream()
-                .filter(method -> method.name().matches(".*/[A-Z][a-z]+(Add|Grant)"))
+                .filter(method -> CREATES.matcher(method.name()).find())
                 .filter(method -> noun(method).equals(topic))
                 .findFirst();
     }
@@ -63,6 +68,6 @@ public record ApiMethods(ApiSchema schema) {
     }
 
     private static String noun(Method method) {
-        return method.name().replaceFirst(".*/(.[a-z]*).*", "$1").toLowerCase(Locale.ROOT);
+        return NOUN.matcher(method.name()).replaceFirst("$1").toLowerCase(Locale.ROOT);
     }
 }
