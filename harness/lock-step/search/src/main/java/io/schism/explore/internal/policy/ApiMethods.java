@@ -1,16 +1,17 @@
 package io.schism.explore.internal.policy;
 
-import java.util.regex.Pattern;
 import io.schism.lockstep.spi.api.ApiSchema;
 import io.schism.lockstep.spi.api.ApiSchema.Field;
 import io.schism.lockstep.spi.api.ApiSchema.Method;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Guesses the roles of methods and fields from their names. A wrong guess only makes calls fail. Immutable. */
 public record ApiMethods(ApiSchema schema) {
-    private static final Pattern READS = Pattern.compile("/(Range|Hash.*|Leader|.*(Get|List|Status|Leases|TimeToLive))$");
+    private static final Pattern READS =
+            Pattern.compile("/(Range|Hash.*|Leader|.*(Get|List|Status|Leases|TimeToLive))$");
     private static final Pattern CREATES = Pattern.compile("/[A-Z][a-z]+(Add|Grant)$");
     private static final Pattern NOUN = Pattern.compile(".*/(.[a-z]*).*");
 

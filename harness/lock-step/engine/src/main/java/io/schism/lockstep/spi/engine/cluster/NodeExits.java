@@ -91,8 +91,11 @@ final class NodeExits {
             return Optional.empty();
         }
         String output = node.output().ofRun();
-        Optional<CrashReport> fatal = CrashReport.in(output.lines().toList())
-                .filter(report -> report.severity() == CrashReport.Severity.FATAL && !wasRemoved(node, output));
+        List<String> lines = output.lines().toList();
+        // Every start comes here, and masking a log takes longer than searching it.
+        Optional<CrashReport> fatal = CrashReport.unmasked(lines)
+                .filter(report -> report.severity() == CrashReport.Severity.FATAL && !wasRemoved(node, output))
+                .flatMap(_ -> CrashReport.in(lines));
         if (fatal.isPresent() && EXHAUSTED.matcher(describe(node, fatal.get())).find()) {
             throw machineFailure(describe(node, fatal.get()));
         }

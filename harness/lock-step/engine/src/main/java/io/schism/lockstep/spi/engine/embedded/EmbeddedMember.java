@@ -45,6 +45,7 @@ class EmbeddedMember implements EmbeddedNode.Context {
     private final List<PolledWatches> streams = new ArrayList<>();
     private @Nullable EmbeddedNode started;
     private List<Object> lastReport = List.of();
+    private Map<String, String> lastState = Map.of();
 
     /**
      * What the members of a cluster share.
@@ -135,7 +136,11 @@ class EmbeddedMember implements EmbeddedNode.Context {
         EmbeddedNode server = started;
         if (server != null && process.exitStatus().isEmpty()) {
             streams.forEach(stream -> stream.poll(name(), server::readLocal));
-            log.observed(NodeActivity.Aspect.STATE, node + " has", server.state());
+            Map<String, String> state = server.state();
+            if (!state.equals(lastState)) {
+                lastState = state;
+                log.observed(NodeActivity.Aspect.STATE, node + " has", state);
+            }
         }
     }
 
