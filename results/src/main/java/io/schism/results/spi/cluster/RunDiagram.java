@@ -129,11 +129,24 @@ public final class RunDiagram {
 
     /**
      * Returns a sentence that names the faults at the {@link #violationTime}, or says that none was active. It is empty
-     * without such a time, and in lock-step, where the steps are the faults.
+     * without such a time.
+     *
+     * @param steps the stored steps, without which it is empty in lock-step
      */
-    public String activeFaults() {
-        OptionalLong time = violationTime(run);
-        return time.isEmpty() || run.info().inLockStep() ? "" : FaultsAtViolation.at(run, time.getAsLong());
+    public Optional<String> activeFaults(List<String> steps) {
+        return faultsAt(violationTime(run), steps);
+    }
+
+    /** Like {@link #activeFaults(List)}, for any failure of the run. An exceeded limit has no moment. */
+    public Optional<String> activeFaults(List<String> steps, Failure failure) {
+        if (violation != null && violation.evidence().equals(failure.evidence())) {
+            return activeFaults(steps);
+        }
+        return failure.exceedsLimit() ? Optional.empty() : faultsAt(failure.time(), steps);
+    }
+
+    private Optional<String> faultsAt(OptionalLong time, List<String> steps) {
+        return time.isEmpty() ? Optional.empty() : FaultsAtViolation.at(run, steps, time.getAsLong());
     }
 
     /**

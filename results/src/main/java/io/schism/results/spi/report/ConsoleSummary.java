@@ -93,7 +93,7 @@ public final class ConsoleSummary {
     private Optional<Failure.Card> card(String directory) {
         return result.decided().stream()
                 .findFirst()
-                .map(worst -> Report.card(run, worst.id(), worst.failures(), directory));
+                .map(worst -> Report.card(run, worst.id(), worst.failures(), List.of(), directory));
     }
 
     /** Prints the opening, with the evidence between the reason and the gaps. */
@@ -134,7 +134,8 @@ public final class ConsoleSummary {
     private void violation(boolean ledByReason) {
         RunDiagram diagram = RunDiagram.of(run, Report.end(run));
         if (ledByReason && diagram.drawsLaterViolation()) {
-            facts(diagram.eventsBefore(result.observed().failures().get(0)));
+            Failure first = result.observed().failures().getFirst();
+            facts(diagram.eventsBefore(first), diagram.activeFaults(List.of(), first));
             return;
         }
         if (!diagram.table().isEmpty()) {
@@ -145,14 +146,15 @@ public final class ConsoleSummary {
             blankLine();
             paragraph("", diagram.cause());
         }
-        facts(diagram.facts());
+        facts(diagram.facts(), diagram.activeFaults(List.of()));
     }
 
-    private void facts(List<String> facts) {
+    private void facts(List<String> facts, Optional<String> activeFaults) {
         if (!facts.isEmpty()) {
             blankLine();
             facts.forEach(fact -> paragraph("", fact));
         }
+        activeFaults.ifPresent(sentence -> paragraph("", sentence));
     }
 
     /** Counts the failures by kind, and describes the findings after the worst. */

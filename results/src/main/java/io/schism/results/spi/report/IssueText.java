@@ -37,11 +37,12 @@ final class IssueText {
             String title,
             Optional<BugLabel> bug,
             RunDiagram diagram,
+            Optional<String> activeFaults,
             MergedLog logs,
             Path directory) {
         IssueText issue = new IssueText(run, LeaseIds.of(run, logs.format()), new LocalPaths(run.info(), directory));
         issue.paragraph("# " + issue.escape(title));
-        issue.outcome(result, bug, diagram);
+        issue.outcome(result, bug, diagram, activeFaults);
         issue.logs(logs);
         issue.setup();
         issue.steps();
@@ -55,7 +56,7 @@ final class IssueText {
         return issue.text.toString().stripTrailing() + "\n";
     }
 
-    private void outcome(Result result, Optional<BugLabel> bug, RunDiagram diagram) {
+    private void outcome(Result result, Optional<BugLabel> bug, RunDiagram diagram, Optional<String> activeFaults) {
         paragraph(OpeningText.markdown(Opening.of(result).map(this::portable), ""));
         paragraph(escape(VerdictMeaning.of(result, info.timeFormat())));
         bug.ifPresent(label -> paragraph(escape(label.summary())));
@@ -69,9 +70,7 @@ final class IssueText {
                 paragraph(escape(diagram.cause()));
             }
         }
-        if (!diagram.activeFaults().isEmpty()) {
-            paragraph(escape(diagram.activeFaults()));
-        }
+        activeFaults.ifPresent(sentence -> paragraph(escape(sentence)));
         diagram.facts().forEach(fact -> paragraph(escape(leaseIds.printedIn(fact))));
     }
 

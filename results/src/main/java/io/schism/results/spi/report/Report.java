@@ -186,6 +186,7 @@ public final class Report {
                 new EvidenceSection.Context(run.history(), focus.faults(), info, MAX_SURROUNDING_CALLS),
                 maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
+        Optional<String> activeFaults = cluster.activeFaults(stored.steps());
         Presentation presentation = Presentation.of(run);
         Result result = stored.result();
         // What is stored does not apply if the history was checked again with another result.
@@ -222,7 +223,7 @@ public final class Report {
                                 result.decided().stream().map(Finding::failure).toList())
                         : null,
                 CommandLine.schism(List.of("check", directory)) + budgetOption(result.withoutBaseline()),
-                IssueText.of(run, result, heading, bug, cluster, logs, Path.of(directory)),
+                IssueText.of(run, result, heading, bug, cluster, activeFaults, logs, Path.of(directory)),
                 Tables.Setting.of(info.configuration()),
                 info.versions().entrySet().stream()
                         .map(version -> new Tables.Setting(version.getKey(), version.getValue()))
@@ -238,6 +239,7 @@ public final class Report {
                                         || !banner.opening().finding().equals(Optional.of(lead.violation()))
                                         || !lead.consequences().isEmpty())
                                 .isPresent(),
+                        activeFaults.orElse(null),
                         stored.steps()),
                 evidence,
                 cluster,
@@ -292,9 +294,12 @@ public final class Report {
      * Returns the card of one id.
      *
      * @param failures the failures of the run that have this id, starting with the one that the others follow from
+     * @param steps the stored steps of a run in lock-step
      * @param directory the run directory
      */
-    public static Failure.Card card(RunRecord run, String id, List<Failure> failures, String directory) {
+    public static Failure.Card card(
+            RunRecord run, String id, List<Failure> failures, List<String> steps, String directory) {
+        RunDiagram diagram = RunDiagram.of(run, end(run));
         List<Failure> others = failures.subList(1, failures.size());
         String consequences = others.stream()
                         .limit(MAX_CONSEQUENCES)
@@ -308,7 +313,10 @@ public final class Report {
         return new Failure.Card(
                 id,
                 failures.get(0).message(),
-                RunDiagram.of(run, end(run)).eventsBefore(failures.get(0)),
+                Stream.concat(
+                                diagram.eventsBefore(failures.get(0)).stream(),
+                                diagram.activeFaults(steps, failures.get(0)).stream())
+                        .toList(),
                 consequences,
                 run.info().build(),
                 PathAliases.OF_THIS_PROCESS.apply(directory) + "/report.html",

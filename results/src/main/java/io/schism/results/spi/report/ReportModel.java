@@ -30,6 +30,7 @@ record ReportModel(
             @Nullable ComparisonSection comparison,
             Failure.@Nullable Card card,
             boolean leadsWithCard,
+            @Nullable String activeFaults,
             List<String> steps) {
         /** Returns the status of the failure on the card. */
         String cardStatus() {

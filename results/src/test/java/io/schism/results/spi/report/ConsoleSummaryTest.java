@@ -138,7 +138,7 @@ class ConsoleSummaryTest {
         ViolationCollector found = new ViolationCollector("hashes");
         found.addOnNodes(Anomaly.REPLICAS_DIVERGED, "Replicas diverged", states.nodes(), states);
         CheckResult result = CheckResult.compose("run", List.of(found.result(Map.of(), null, "")));
-        return Report.card(SampleRuns.empty().with(result, List.of()), "3fa9c2d1", Failure.in(result), "r");
+        return Report.card(SampleRuns.empty().with(result, List.of()), "3fa9c2d1", Failure.in(result), List.of(), "r");
     }
 
     @Test
@@ -159,12 +159,18 @@ class ConsoleSummaryTest {
                 List.of(
                         new RoleChange("n1", 0, 0, RoleChange.Role.LEADER, 1),
                         new RoleChange("n1", 9_000_000, 9_000_000, RoleChange.Role.FOLLOWER, 2)));
-        Failure.Card card = Report.card(run, "3fa9c2d1", Failure.chronological(Failure.in(result)), "r");
+        Failure.Card card = Report.card(run, "3fa9c2d1", Failure.chronological(Failure.in(result)), List.of(), "r");
 
-        assertThat(card.events()).containsExactly("Last events on n1 before 0.001 s: elected in term 1.");
+        assertThat(card.events())
+                .containsExactly(
+                        "Last events on n1 before 0.001 s: elected in term 1.",
+                        "No recorded fault was active at the violation (0.001 s), and none came before it.");
         assertThat(ConsoleSummary.of(run, decided(run, Status.NEW), "r", false))
                 .containsSubsequence(
-                        "worst   Replicas diverged on n1", card.events().get(0), "id      3fa9c2d1")
+                        "worst   Replicas diverged on n1",
+                        card.events().get(0),
+                        "No recorded fault was active",
+                        "id      3fa9c2d1")
                 .endsWith("replay  ./schism replay r --set read=default\n");
     }
 

@@ -61,11 +61,41 @@ class StoredReportTest {
     }
 
     @Test
+    void namesTheFaultsAmongTheStepsOnThePageInTheIssueAndOnTheCard() {
+        RunRecord sample = SampleRuns.invalid(300);
+        RunInfo info = new RunInfo(
+                "explore",
+                "etcd",
+                RunInfo.LOCK_STEP,
+                sample.info().nodes(),
+                0,
+                1,
+                Instant.EPOCH,
+                null,
+                Instant.EPOCH,
+                List.of(),
+                Map.of(),
+                Map.of());
+        RunRecord run = new RunRecord(info, sample.history(), List.of(), sample.result(), List.of(), List.of());
+        RunDirectory directory = RunStore.at(runs).create(info);
+        directory.writeSteps(List.of("stop n2 -> nothing"));
+
+        assertThat(Report.html(run, Results.of(run.result()), directory, LogFormat.TEXT))
+                .containsPattern("(?s)\"active-faults\">Active at the violation \\(step \\d+\\): &quot;stop n2"
+                        + ".*id=\"issue\".*Active at the violation");
+        assertThat(Report.card(run, "3fa9c2d1", Failure.in(run.result()), directory.readSteps(), "r")
+                        .events())
+                .last()
+                .asString()
+                .endsWith("): \"stop n2\".");
+    }
+
+    @Test
     void showsTheCardAndLeadsWithItIfAnotherViolationCameFirst() {
         RunRecord run = SampleRuns.invalid(300);
         RunDirectory directory = RunStore.at(runs).create(run.info());
 
-        directory.writeCards(List.of(Report.card(run, "3fa9c2d1", Failure.in(run.result()), "r")));
+        directory.writeCards(List.of(Report.card(run, "3fa9c2d1", Failure.in(run.result()), List.of(), "r")));
         assertThat(Report.html(run, Results.of(run.result()), directory, LogFormat.TEXT))
                 .containsOnlyOnce("<code>3fa9c2d1</code>")
                 .contains("./schism replay r ")
@@ -132,6 +162,7 @@ class StoredReportTest {
                 "Stale <read> @all",
                 Optional.empty(),
                 RunDiagram.of(run, Report.end(run)),
+                Optional.empty(),
                 MergedLog.EMPTY,
                 runs);
 
@@ -193,7 +224,14 @@ class StoredReportTest {
         BugLabel bug = new BugLabel("early", true, "it matches", "upgrade", "findings/early.sh", false);
 
         String issue = IssueText.of(
-                run, Results.of(run), "Title", Optional.of(bug), RunDiagram.of(run, Report.end(run)), logs, runs);
+                run,
+                Results.of(run),
+                "Title",
+                Optional.of(bug),
+                RunDiagram.of(run, Report.end(run)),
+                Optional.empty(),
+                logs,
+                runs);
 
         assertThat(issue)
                 .contains("/registry/kkk", value, "(lease=694d9a0c51e3f207) → revision 77", "findings/early.sh")

@@ -289,9 +289,14 @@ public record CheckedRun(
     }
 
     private static List<Failure.Card> cards(RunRecord run, Result result, RunDirectory directory) {
+        List<String> steps = directory.readSteps();
         return result.decided().stream()
                 .map(finding -> Report.card(
-                        run, finding.id(), finding.failures(), directory.path().toString()))
+                        run,
+                        finding.id(),
+                        finding.failures(),
+                        steps,
+                        directory.path().toString()))
                 .toList();
     }
 

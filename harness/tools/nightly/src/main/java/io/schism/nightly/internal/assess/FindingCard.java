@@ -359,10 +359,11 @@ public record FindingCard(
 
     /** Returns the cause, unless the card has it. */
     String cause() {
-        return card.events().isEmpty()
+        String cause = representative.explanation().cause().description();
+        return !card.events().contains(cause)
                         && leads(representative, id())
                         && !failure().exceedsLimit()
-                ? representative.explanation().cause().description()
+                ? cause
                 : "";
     }
 
