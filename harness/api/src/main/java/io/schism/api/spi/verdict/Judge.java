@@ -216,7 +216,12 @@ public final class Judge {
     private static Optional<String> undecided(List<Finding> findings) {
         return first(
                 findings.stream().filter(finding -> finding.status() == Status.UNDECIDED),
-                finding -> "undecided whether " + finding.lead().name() + " is old or new: " + finding.reason());
+                finding -> "undecided whether " + nameOf(finding.lead()) + " is old or new: " + finding.reason());
+    }
+
+    /** Leaves out the checker, whose name would read as a part of the sentence. */
+    private static String nameOf(Failure failure) {
+        return failure.kind().isEmpty() ? "the failure of " + failure.checker() : failure.kind();
     }
 
     /**

@@ -151,7 +151,7 @@ class JudgeTest {
     @CsvSource({
         "ACCEPTED, accepted valid valid valid, the baseline accepts every failure: lease-bug (3 violations), only accepted violations",
         "OLD, accepted valid valid valid, Lost write. 2 more, only accepted violations",
-        "UNDECIDED, unknown unknown valid unknown, Lease expired. (undecided whether replay: lease-expired-early is old or new: why), no violation known to be new",
+        "UNDECIDED, unknown unknown valid unknown, Lease expired. (undecided whether lease-expired-early is old or new: why), no violation known to be new",
         "NEW, invalid invalid valid valid, Lost write. 2 more, Lost write. 2 more"
     })
     void followsTheStatusOfAViolation(Status status, String verdicts, String reason, String safety) {
