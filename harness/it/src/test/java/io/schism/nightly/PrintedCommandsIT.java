@@ -66,6 +66,7 @@ class PrintedCommandsIT {
         Requires.etcd();
         String console = run(1, "./schism explore --seed 1 --time-limit 5m " + STALE_READS);
 
+        assertThat(console).containsPattern("at\\s+the\\s+violation\\s+\\(step");
         run(1, printed(console, "replay"));
         assertThat(TestFile.read(directory.resolve("runs/latest/test.yaml")).get(TestKey.STEPS))
                 .isNotEmpty();

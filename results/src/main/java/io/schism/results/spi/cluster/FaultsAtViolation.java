@@ -40,8 +40,11 @@ public final class FaultsAtViolation {
     private static String sentence(List<FaultSpan> faults, long time, TimeFormat times) {
         List<FaultSpan> begun =
                 faults.stream().filter(span -> span.from() <= time).toList();
-        List<FaultSpan> active =
-                begun.stream().filter(span -> span.to() >= time).toList();
+        List<String> active = begun.stream()
+                .filter(span -> span.to() >= time)
+                .map(FaultSpan::name)
+                .distinct()
+                .toList();
         String when = " at the violation (" + times.moment(time) + ")";
         if (active.isEmpty()) {
             // Lock-step holds every message until a step delivers it.
@@ -53,7 +56,7 @@ public final class FaultsAtViolation {
                             .orElse(", and none came before it.");
         }
         return "Active" + when + ": "
-                + active.stream().limit(MAX_NAMED).map(FaultSpan::name).collect(Collectors.joining(", "))
+                + active.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
                 + (active.size() > MAX_NAMED ? " and " + (active.size() - MAX_NAMED) + " more." : ".");
     }
 

@@ -9,6 +9,7 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.episode.Episode;
 import io.schism.lockstep.spi.engine.log.EpisodeLog;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.results.spi.cluster.FaultsAtViolation;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  *
  * @param violation what went wrong, in one line
  * @param rule the statement and source of the broken rule, if the failure is one
- * @param events the sentences that lead up to it
+ * @param events the sentences that lead up to it, and one about the faults that were active
  */
 public record FailureStory(String violation, Optional<String> rule, List<String> events) {
     private static final int MAX_EVENTS = 8;
@@ -58,6 +59,10 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
         }
         before.subList(Math.max(0, before.size() - MAX_EVENTS), before.size())
                 .forEach(milestone -> events.add("In step " + milestone.step() + ", " + milestone.clause() + "."));
+        if (episode.stepOf(failure) > 0) {
+            events.add(FaultsAtViolation.inStep(
+                    episode.steps().stream().map(String::valueOf).toList(), hit.step()));
+        }
         return new FailureStory(
                 violation(episode, failure),
                 Stream.of(RaftRule.values())
