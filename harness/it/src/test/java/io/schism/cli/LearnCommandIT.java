@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.Recordings;
+import io.schism.learn.internal.lessons.Recordings.Recorded;
 import io.schism.linux.Requires;
 import io.schism.lockstep.spi.step.SteppedProcess;
 import io.schism.results.spi.store.StoredJson;
@@ -62,7 +64,7 @@ class LearnCommandIT {
     @Test
     @Timeout(600)
     void schedulesOfLessonsStillMatchRealServers(@TempDir Path directory) throws IOException {
-        Requires.etcd();
+        Optional<String> etcd = Optional.of(NeedsEtcd.program("3.7"));
         SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
         LessonCatalog catalog = new LessonCatalog(Optional.of(directory));
         Recordings recordings = new Recordings(catalog, Plugins.installed());
@@ -72,18 +74,18 @@ class LearnCommandIT {
                 .map(Stepped.class::cast)
                 .distinct()
                 .toList();
-        Stepped first = new Stepped("figure-8.schedule", catalog.schedule("figure-8.schedule"), Verdict.VALID);
-        Recordings.Recorded again =
-                recordings.record(new Stepped("header", first.schedule().split("\n\n", -1)[0], first.expected()));
-        Assumptions.assumeTrue(
-                again.software().equals(recordings.of(first).software()),
-                "needs the etcd that the lessons were recorded on");
 
         for (Stepped schedule : schedules) {
-            assertThat(Json.object(StoredJson.line(recordings.record(schedule))))
+            Recorded stored = recordings.of(schedule);
+            Recorded again = recordings.record(
+                    schedule, etcd.filter(_ -> stored.software().startsWith("etcd")));
+
+            // A later patch release must behave the same.
+            assertThat(Json.object(StoredJson.line(again).replace(again.software(), stored.software())))
                     .as(schedule.name())
-                    .isEqualTo(Json.object(StoredJson.line(recordings.of(schedule))));
+                    .isEqualTo(Json.object(StoredJson.line(stored)));
         }
+        Stepped first = new Stepped("figure-8.schedule", catalog.schedule("figure-8.schedule"), Verdict.VALID);
         Stepped wrong = new Stepped("wrong.schedule", first.schedule().replace("term=3", "term=4"), first.expected());
         assertThatThrownBy(() -> recordings.of(wrong))
                 .hasMessageContainingAll("wrong.schedule", "but the recording has");

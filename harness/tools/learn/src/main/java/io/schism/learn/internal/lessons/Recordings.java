@@ -136,7 +136,7 @@ public final class Recordings {
             Path file = catalog.directory()
                     .orElseThrow(() -> new EnvironmentException(name + " is missing; record it with --lessons DIR"))
                     .resolve(name);
-            Recorded recorded = record(experiment);
+            Recorded recorded = record(experiment, Optional.empty());
             Files.createDirectories(file.getParent());
             try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
                 out.write(Json.line(FORMAT.write(recorded)).getBytes(StandardCharsets.UTF_8));
@@ -154,11 +154,12 @@ public final class Recordings {
     /**
      * Plays a schedule on real servers, whether or not it has a recording.
      *
+     * @param binary the value of {@code --binary}
      * @throws EnvironmentException if it diverges, or its verdict is unknown
      */
-    public Recorded record(Stepped stepped) throws IOException {
+    public Recorded record(Stepped stepped, Optional<String> binary) throws IOException {
         LockStepService.State played = LockStepService.require()
-                .play(plugins, stepped.schedule(), Optional.empty(), Map.of(), state -> Optional.empty());
+                .play(plugins, stepped.schedule(), binary, Map.of(), state -> Optional.empty());
         if (!played.divergence().isEmpty()) {
             throw new EnvironmentException(stepped.name() + ": " + played.divergence() + "; correct the schedule");
         }

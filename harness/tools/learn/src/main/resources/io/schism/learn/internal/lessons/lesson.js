@@ -339,12 +339,20 @@ function withoutConcepts(frame, hidden) {
           'details',
           { class: 'experiment' },
           h('summary', {}, t('lesson.run')),
-          h('pre', {}, './schism play ' + schedule),
+          h('pre', {}, playCommands(experiment)),
           run.notes
             .filter(note => note.kind === 'violation')
             .map(note => h('p', {}, t('lesson.checker', describeViolation(callsOf(run), note)[0]))),
         ),
     );
+  }
+
+  /** The sentences hold for the release of the recording, but another etcd may be the default. */
+  function playCommands({ schedule, software }) {
+    const release = /^etcd (\d+\.\d+)/.exec(software)?.[1];
+    return release
+      ? `./schism fetch etcd ${release}\n./schism play ${schedule} --binary ${release}`
+      : './schism play ' + schedule;
   }
 
   function drawQuestion({ question, attempts: tried, done }, number) {
