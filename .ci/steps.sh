@@ -123,6 +123,14 @@ step_integration() {
   integration_tests '!smoke'
 }
 
+# Runs the tests that use a browser again, with Firefox instead of Chromium.
+step_firefox() {
+  local tests
+  has firefox || install_packages firefox-esr
+  tests=$(grep -rlF --include='*IT.java' 'new Browser()' harness/it/src | xargs basename -s .java | paste -sd,)
+  integration_tests '!soak' -Dschism.browser=firefox "-Dit.test=$tests" -Dfailsafe.failIfNoSpecifiedTests=false
+}
+
 step_readme() {
   unset LANG "${!LC_@}"
   if has go; then .ci/readme; else echo "ci: the README's commands need the releases that only Go can build"; fi
@@ -185,7 +193,7 @@ on_bare_machine() (
   HOME=$work/home PATH=$work/bin "$@"
 )
 
-# integration_tests TAG_EXPRESSION
+# integration_tests TAG_EXPRESSION [MAVEN_OPTION…]
 integration_tests() {
   local status=0 profiles=it
   if [ -e harness/distribution/target/.built ]; then profiles+=,keep-shaded; fi
@@ -193,7 +201,7 @@ integration_tests() {
   rm -rf {*,harness/*,harness/*/*,harness/*/*/*}/target/failsafe-reports # reports of earlier steps must not count
   # Most modules have one or two integration tests that mostly wait, so test two modules at a time. harness/it comes
   # last and runs alone.
-  mvn_verify "-P$profiles" -DskipUnitTests "-Dgroups=$1" -T2 || status=1
+  mvn_verify "-P$profiles" -DskipUnitTests "-Dgroups=$1" -T2 "${@:2}" || status=1
   .ci/results failsafe || status=1
   return $status
 }

@@ -173,6 +173,8 @@ public final class Page {
                 + "<meta http-equiv=\"Content-Security-Policy\" content=\"" + policy + "\">\n"
                 + "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
                 + "<meta name=\"color-scheme\" content=\"light dark\">\n"
+                // Without an icon, Firefox requests /favicon.ico, and logs that the policy has blocked it.
+                + "<link rel=\"icon\" href=\"data:,\">\n"
                 + "<title>" + Formats.xml(title) + "</title>\n<style>" + style + "</style>\n</head>\n<body>\n"
                 + Texts.encodable(body) + "\n" + elements + "</body>\n</html>\n";
     }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.learn.internal.lessons.Lesson;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.LessonSite;
 import io.schism.learn.internal.lessons.Recordings;
 import io.schism.learn.internal.play.LiveServer;
 import io.schism.learn.internal.play.SteppedPlay;
-import io.schism.linux.Requires;
 import io.schism.lockstep.spi.step.SteppedProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -62,7 +62,6 @@ class ClassroomIT {
 
     @BeforeAll
     static void startBrowser() throws Exception {
-        Requires.program("chromium", "chromium");
         browser = new Browser();
         site = new LessonSite(LessonCatalog.builtIn(), new Recordings(LessonCatalog.builtIn(), Plugins.installed()));
     }
@@ -79,7 +78,7 @@ class ClassroomIT {
     void leavePage() {
         browser.open(BLANK);
         lessons.close();
-        assertThat(browser.consoleErrors()).noneMatch(error -> error.contains("exceptionThrown"));
+        assertThat(browser.consoleErrors()).noneMatch(error -> error.startsWith(BrowserProtocol.UNCAUGHT));
     }
 
     @AfterAll
@@ -250,6 +249,14 @@ class ClassroomIT {
     }
 
     @Test
+    void offersToRunAnExperimentOnTheReleaseOfItsRecording() {
+        open("4.html#answers=d");
+
+        assertThat(text("details.experiment pre"))
+                .isEqualTo("./schism fetch etcd 3.7\n./schism play split-vote.schedule --binary 3.7");
+    }
+
+    @Test
     void explainsCheckersViolationInChinese() {
         open("16.zh.html#answers=b");
 
@@ -290,6 +297,20 @@ class ClassroomIT {
     }
 
     @Test
+    void announcesSplitVoteAfterTheStepsOfTheGuide() {
+        play(EMPTY, _ -> {
+            step("#node-n2", 1);
+            step("#node-n3", 2);
+            step(".packet[data-link=n2-n3]", 3);
+            assertThat(text("#step")).startsWith("n3 refuses");
+            browser.clickOn("#tool-stop");
+            step("#node-n1", 4);
+
+            assertThat(text("#remark")).startsWith("Split vote in term 3: n2, n3");
+        });
+    }
+
+    @Test
     void saysWhereSentencesNoLongerApply() {
         play(EMPTY + "timeout n2 -> nothing\n# n2 stays silent.\n", _ -> {
             assertThat(text("#departure")).startsWith("From step 1, etcd").endsWith("no longer apply.");
@@ -322,10 +343,10 @@ class ClassroomIT {
 
     /** Uses the page of a session in lock-step, and then finishes it as Ctrl-C does. */
     private Verdict play(String schedule, Consumer<URI> use) {
-        Requires.etcd();
+        NeedsEtcd.version("3.7");
         SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
         SteppedPlay.Options options =
-                new SteppedPlay.Options(Plugins.installed(), schedule, Optional.empty(), Map.of(), runs);
+                new SteppedPlay.Options(Plugins.installed(), schedule, Optional.of("3.7"), Map.of(), runs);
         try (SteppedPlay play = new SteppedPlay(options, "en", 0)) {
             CompletableFuture<URI> address = new CompletableFuture<>();
             CompletableFuture<Verdict> session = CompletableFuture.supplyAsync(() -> play.run(address::complete));

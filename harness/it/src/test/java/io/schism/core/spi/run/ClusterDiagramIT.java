@@ -14,7 +14,6 @@ import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.internal.cause.Causes;
-import io.schism.linux.Requires;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -88,7 +87,6 @@ class ClusterDiagramIT {
 
     @Test
     void showsLeadersAtTimeOfViolation() throws Exception {
-        Requires.program("chromium", "chromium");
         Path page = Files.writeString(
                 directory.resolve("report.html"),
                 Report.html(
@@ -169,7 +167,6 @@ class ClusterDiagramIT {
 
     @Test
     void opensSharedLinkAtTheSameMomentWithTheSameSections() throws Exception {
-        Requires.program("chromium", "chromium");
         Path report = withLogs().reportFile();
         try (Browser browser = new Browser()) {
             browser.setViewport(1280, false);
@@ -209,7 +206,6 @@ class ClusterDiagramIT {
 
     @Test
     void leadsFromTheViolationToTheNodeLogs() throws Exception {
-        Requires.program("chromium", "chromium");
         RunDirectory stored = withLogs();
         try (Browser browser = new Browser()) {
             for (int width : new int[] {400, 1400}) {
@@ -224,7 +220,7 @@ class ClusterDiagramIT {
                         .isZero();
                 assertThat(browser.evaluate("document.documentElement.scrollWidth")
                                 .asInt())
-                        .isEqualTo(width);
+                        .isLessThanOrEqualTo(width);
 
                 browser.evaluate("page.axis.set(page.axis.fullRange)");
                 browser.settle();

@@ -9,6 +9,7 @@ import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.play.PlayOptions;
 import io.schism.learn.internal.play.PlayRun;
@@ -60,7 +61,6 @@ class LivePageIT {
 
     @BeforeAll
     static void startBrowser() throws Exception {
-        Requires.program("chromium", "chromium");
         browser = new Browser();
     }
 
@@ -119,7 +119,7 @@ class LivePageIT {
                 assertThat(call("read", old)).containsAnyOf("read failed", "no response");
                 assertThat(text("refusal")).contains(old + " cannot reach a quorum", "read=linearizable");
                 browser.evaluate("$('finish').focus()");
-                browser.pressEnter();
+                browser.press("Enter");
                 assertThat(text("result")).contains("Run finished", "--set read=linearizable");
                 assertThat(browser.evaluate("!!$('violation')").asBoolean()).isFalse();
                 Await.until("both runs have ended", () -> outcomes.size() == 2);
@@ -167,7 +167,7 @@ class LivePageIT {
                                     .asBoolean())
                             .as("a split vote among %s", steps)
                             .isTrue();
-                    browser.pressEnter();
+                    browser.press("Enter");
                     steps.add(text("step"));
                 }
                 assertThat(steps).anyMatch(step -> step.contains("wins term"));
@@ -263,11 +263,11 @@ class LivePageIT {
 
     @Test
     void continuesLessonAtItsQuestionWithItsNames() {
-        Requires.etcd();
+        NeedsEtcd.version("3.7");
         SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
         String figure8 = LessonCatalog.builtIn().schedule("figure-8.schedule");
         SteppedPlay.Options options =
-                new SteppedPlay.Options(Plugins.installed(), figure8, Optional.empty(), Map.of(), runs);
+                new SteppedPlay.Options(Plugins.installed(), figure8, Optional.of("3.7"), Map.of(), runs);
         try (SteppedPlay play = new SteppedPlay(options, "en", 0)) {
             CompletableFuture<URI> address = new CompletableFuture<>();
             CompletableFuture<Verdict> session = CompletableFuture.supplyAsync(() -> play.run(address::complete));

@@ -16,7 +16,6 @@ import io.schism.checkers.spi.format.StoredEffects;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.linux.Requires;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.Report;
 import io.schism.results.spi.report.ScopeTable;
@@ -54,7 +53,6 @@ class ReportPageIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Requires.program("chromium", "chromium");
         browser = new Browser();
     }
 
