@@ -78,7 +78,7 @@ public final class SteppedProcess implements AutoCloseable {
     private int pinnedBits = Byte.SIZE;
     private Map<Long, Long> variables = Map.of();
     private OptionalInt exitStatus = OptionalInt.empty();
-    private Runnable exitHook = () -> {};
+    private @Nullable Runnable exitHook;
 
     /** Set at the exit stop. From then on, {@code /proc} shows a stale system call, which would look like idleness. */
     private boolean exiting;
@@ -318,7 +318,8 @@ public final class SteppedProcess implements AutoCloseable {
 
     /**
      * Sets an action that runs within {@link #awaitIdle} when the process is about to end, and can still
-     * {@linkplain #readMemory read its memory}. It may not run after a kill.
+     * {@linkplain #readMemory read its memory}. It may not run after a kill. Call this before the first
+     * {@link #awaitIdle}.
      */
     public void beforeExit(Runnable action) {
         exitHook = action;
@@ -331,7 +332,9 @@ public final class SteppedProcess implements AutoCloseable {
         } else if (event instanceof Event.Exiting) {
             exiting = true;
             try {
-                exitHook.run();
+                if (exitHook != null) {
+                    exitHook.run();
+                }
             } finally {
                 tracer.resume();
             }
@@ -341,7 +344,9 @@ public final class SteppedProcess implements AutoCloseable {
             for (Map.Entry<Long, Long> variable : variables.entrySet()) {
                 GlobalVariables.replace(tracer.pid(), variable.getKey(), variable.getValue());
             }
-            tracer.stopAtExit();
+            if (exitHook != null) {
+                tracer.stopAtExit();
+            }
             tracer.resume();
         }
         return !(event instanceof Event.None);

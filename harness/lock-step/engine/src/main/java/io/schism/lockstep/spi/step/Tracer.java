@@ -180,6 +180,10 @@ public final class Tracer {
         } else if (ptraceEvent == PTRACE_EVENT_EXIT) {
             return new Event.Exiting();
         }
+        if (ptraceEvent == 0 && codeOrSignal == SIGTERM) {
+            // An exit that takes the kernel long would otherwise look like a shutdown that waits for ticks.
+            stopAtExit();
+        }
         var _ = LIBC.ptrace(PTRACE_CONT, pid, 0, ptraceEvent == 0 ? codeOrSignal : 0);
         return new Event.Signaled();
     }
