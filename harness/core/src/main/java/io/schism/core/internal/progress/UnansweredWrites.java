@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
  * Checks that a stable leader responds to every write that it has accepted. A timeout alone shows nothing, because the
  * machine may be slow. It counts only if the leader kept its term, no fault affected it, and it acknowledged a write
  * that was sent at least a second later. Followers are exempt, because Raft may drop what they forward. So is the
- * first call of a process, which may still be waiting for its connection. Retains the terms and the writes that were
- * overtaken. Thread-safe.
+ * first call of a process, or its first after an outage, which may still be waiting for its connection. Retains the
+ * terms and the writes that were overtaken. Thread-safe.
  */
 public final class UnansweredWrites {
 
@@ -114,12 +114,16 @@ public final class UnansweredWrites {
         }
     }
 
-    /** A response proves that a process has a connection to the node, and an indeterminate call ends the process. */
+    /**
+     * A success proves that a process has a connection to the node. An indeterminate call ends the process, and after
+     * a call that no node has served, such as a read that timed out, it may have to connect again.
+     */
     private void noteConnection(Operation operation) {
         String node = operation.node();
+        ErrorKind error = operation.errorKind();
         if (operation.type() == Operation.Type.OK && node != null) {
             connectedTo.put(operation.process(), node);
-        } else if (operation.type() == Operation.Type.INFO) {
+        } else if (operation.type() == Operation.Type.INFO || (error != null && error.unserved())) {
             connectedTo.remove(operation.process());
         }
     }

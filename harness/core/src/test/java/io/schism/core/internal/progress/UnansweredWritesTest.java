@@ -71,6 +71,22 @@ class UnansweredWritesTest {
         assertThat(check.counts().excusedCases()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"TIMEOUT, false", "UNAVAILABLE, false", "NOT_SENT, false", "NOT_FOUND, true"})
+    void excusesAProcessWhoseLastCallMayHaveLostItsConnection(ErrorKind error, boolean reported) {
+        leads("n1", 2, 1_000);
+        connect(0);
+        check.accept(new RunEvent.OperationRecorded(
+                new Operation(index++, nanos(1_900), 0, Operation.Type.FAIL, "get", null, null, "error", "n1", error)));
+        put(0, Operation.Type.INVOKE, 2_000);
+        put(1, Operation.Type.INVOKE, 4_000);
+        put(1, Operation.Type.OK, 4_005);
+        put(0, Operation.Type.INFO, 6_000);
+        leads("n1", 2, 7_000);
+
+        assertThat(check.violations().isPresent()).isEqualTo(reported);
+    }
+
     @Test
     void anExcusedWriteDoesNotHideAnUnansweredOne() {
         leads("n1", 2, 1_000);
