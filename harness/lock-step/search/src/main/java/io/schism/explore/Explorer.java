@@ -47,8 +47,8 @@ import java.util.OptionalInt;
  * }</pre>
  *
  * <p>By default, it searches clusters of one to five voters with a random seed, for 60 s or until it has enough
- * episodes. It shrinks for up to 60 s, and writes its runs under {@code target/schism}. A passing run prints its notes and old failures to standard output.
- * Not thread-safe.
+ * episodes. It shrinks for up to 60 s, and writes its runs under {@code target/schism}. A passing run prints its
+ * notes and old failures to standard output. Not thread-safe.
  */
 public final class Explorer {
     private static final int SEED_BOUND = 1_000_000;

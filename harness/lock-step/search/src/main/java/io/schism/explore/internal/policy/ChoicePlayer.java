@@ -7,7 +7,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 
-/** Applies {@linkplain Choice choices} to a cluster, which no other class of this package can change. Not thread-safe. */
+/**
+ * Applies {@linkplain Choice choices} to a cluster, which no other class of this package can change. Not thread-safe.
+ */
 public final class ChoicePlayer {
     private final Stepper stepper;
 

@@ -17,8 +17,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * Decides which of an episode's messages are on time, and so who can lead. The others are blocked by a partition or delayed, and arrive late
- * or never. Not thread-safe.
+ * Decides which of an episode's messages are on time, and so who can lead. The others are blocked by a partition
+ * or delayed, and arrive late or never. Not thread-safe.
  */
 final class RandomNetwork {
     private static final List<Node> NODES = ClusterShape.nodes(ScheduleStep.MAX_NODES);

@@ -128,7 +128,7 @@ public final class Exploration {
         keepsSettings = true;
     }
 
-    /** Lets the search outlast its time limit until it has the episodes that it needs. Call this before {@link #execute}. */
+    /** Lets the search outlast its time limit until it has enough episodes. Call this before {@link #execute}. */
     public void playNeededEpisodes() {
         softLimit = true;
     }
