@@ -82,7 +82,7 @@ final class SteppedRatis implements EmbeddedServers {
     @Override
     public List<String> outOfReach() {
         return List.of(
-                "Netty, TLS and data streams", "further groups", "a client's change of server", "tracing and JMX");
+                "Netty", "TLS", "data streams", "further groups", "a client's change of server", "tracing", "JMX");
     }
 
     /** Enables the features that only add work for the server, and disables what fails on purpose or by a known bug. */
