@@ -45,6 +45,7 @@ public final class ProgramGuide implements SearchGuide {
     private final ChangeGuide returns = new ChangeGuide(1);
 
     private int episodes;
+    private int lonePrograms;
 
     /**
      * Creates a guide. Both pools must be open before its first proposal.
@@ -130,13 +131,13 @@ public final class ProgramGuide implements SearchGuide {
     private ClusterShape draw(ClusterShape drawn, RandomGenerator random) {
         // A single member answers fastest.
         int voters = chosenVoters.orElseGet(() -> random.nextInt(3) == 0 ? 1 : LockStepScenario.MIN_VOTERS);
+        // Few programs have one member, so chance alone would often leave out the settings that need that.
+        boolean forced = voters == 1 && lonePrograms++ % 2 == 0;
         for (int i = 0; i < MAX_DRAWS && !documented.isEmpty(); i++) {
             Map<String, String> settings = new HashMap<>(drawn.settings());
             double share = 0.15 + 0.35 * random.nextDouble();
             documented.forEach((name, values) -> {
-                if (described.fitOf(name) == ApiServers.Fit.LONE_PROGRAM
-                        ? voters == 1 && random.nextBoolean()
-                        : random.nextDouble() < share) {
+                if (described.fitOf(name) == ApiServers.Fit.LONE_PROGRAM ? forced : random.nextDouble() < share) {
                     settings.putIfAbsent(name, values.get(random.nextInt(values.size())));
                 }
             });
