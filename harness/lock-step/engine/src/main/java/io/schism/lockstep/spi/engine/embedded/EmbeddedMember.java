@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -138,8 +139,9 @@ class EmbeddedMember implements EmbeddedNode.Context {
             streams.forEach(stream -> stream.poll(name(), server::readLocal));
             Map<String, String> state = server.state();
             if (!state.equals(lastState)) {
-                lastState = state;
-                log.observed(NodeActivity.Aspect.STATE, node + " has", state);
+                // The node may go on to change the map that it has returned.
+                lastState = new LinkedHashMap<>(state);
+                log.observed(NodeActivity.Aspect.STATE, node + " has", lastState);
             }
         }
     }

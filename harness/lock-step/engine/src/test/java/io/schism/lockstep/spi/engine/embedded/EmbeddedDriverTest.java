@@ -16,6 +16,7 @@ import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.toy.ToyStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,7 @@ class EmbeddedDriverTest {
 
     /** Calls a new member, and responds to such calls. */
     public static final class Caller extends ToyStore.Server {
+        private final Map<String, String> state = new HashMap<>(Map.of("called", "no"));
         private Context context;
 
         private record Ping(Optional<Object> payload) {}
@@ -40,7 +42,13 @@ class EmbeddedDriverTest {
         }
 
         @Override
+        public Map<String, String> state() {
+            return state;
+        }
+
+        @Override
         public CompletableFuture<?> administer(Request request) {
+            state.put("called", "yes");
             Ping ping = new Ping(Optional.of(((Request.Add) request).learner() ? new Object() : "hello"));
             return context.call("n2", "ping", ping, Optional.empty(), Duration.ofMillis(1_500))
                     .whenComplete((echo, error) -> System.out.print(
@@ -98,6 +106,14 @@ class EmbeddedDriverTest {
     @EnumSource(ClassLoading.class)
     void aCallReturnsItsResponse(ClassLoading loading) throws IOException {
         assertThat(play(loading, CALL + "tick n1, deliver ping-response n2>n1")).isEqualTo("hello");
+    }
+
+    @Test
+    void recordsEachChangeOfAStateThatTheNodeKeepsInOneMap() throws IOException {
+        assertThat(run(ClassLoading.WARM, CALL + "tick n1").observations())
+                .filteredOn(observation -> observation.subject().equals("n1 has"))
+                .extracting(observation -> observation.fields().get("called"))
+                .containsExactly("no", "yes");
     }
 
     @Test
