@@ -2,6 +2,7 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.SystemOptions;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.explore.internal.policy.ApiProgram;
@@ -92,6 +93,16 @@ class ApiProgramsIT {
                     .isFalse();
             assertThat(stuck).isEmpty();
         }
+    }
+
+    @Test
+    void drawsNoOtherSpellingOfAFlagThatTheUserHasSet() {
+        NeedsEtcd.version("3.6");
+        SystemOptions own = SystemOptions.local(Map.of("etcd.compaction-batch-limit", "5000"), Optional.of("3.6"));
+
+        assertThat(((ApiServers) LockStep.require(new EtcdProvider()).lockStep(own)).documentedSettings())
+                .containsKey("etcd.backend-batch-limit")
+                .doesNotContainKeys("etcd.compaction-batch-limit", "etcd.experimental-compaction-batch-limit");
     }
 
     @Test

@@ -261,7 +261,8 @@ final class SteppedEtcd implements ApiServers {
         String passed = String.join(" ", EtcdFlags.ofSettings(build.version(), settings));
         Map<String, List<String>> documented = new HashMap<>();
         builds.flagValues(build).forEach((flag, values) -> {
-            if (!passed.matches(".*[-=,]" + flag + "\\b.*")) {
+            // 3.6 documents both spellings of a flag that was experimental.
+            if (!passed.matches(".*[-=,]" + flag.replaceFirst("^experimental-", "") + "\\b.*")) {
                 documented.put("etcd." + flag, values);
             }
         });

@@ -16,7 +16,7 @@ public interface EtcdBuilds {
 
     /**
      * Returns values to try for the flags and feature gates in a build's help, by name. It leaves out those for
-     * addresses, files, TLS, discovery, tracing, logging and unsafe modes. The build may reject some values.
+     * addresses, files, TLS, discovery, tracing, log outputs and syncs. The build may reject some values.
      */
     Map<String, List<String>> flagValues(EtcdBuild build);
 }
