@@ -164,6 +164,16 @@ class RatisLockStepIT {
         run(0, "replay " + schedule + " --set write-with=" + write + " --set read-with=" + read);
     }
 
+    @Test
+    void theClientRetriesNoWriteThatTheRetryCacheHasForgotten() throws IOException {
+        Path schedule = schedule("voters=3", "write n1\n" + "tick n1\n".repeat(22) + "heal");
+
+        run(
+                0,
+                "replay " + schedule + " --set write-with=async-send --set raft.server.retrycache.expirytime=1s"
+                        + " --set election-timeout=5s");
+    }
+
     private Explorer explorer() {
         return Explorer.of(new RatisProvider()).runs(directory);
     }

@@ -25,6 +25,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.SizeInBytes;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * A request thus still belongs to one node. Only one thread of a node runs at a time.
  */
 final class LoopbackClient {
-    /** All attempts end well before the retry cache forgets the first, and before a request counts as unanswered. */
+    /** All attempts end before a request counts as unanswered. */
     private static final int ATTEMPTS = 2;
 
     private static final TimeDuration TIMEOUT = TimeDuration.valueOf(2, TimeUnit.SECONDS);
@@ -55,8 +56,8 @@ final class LoopbackClient {
 
     /** A client that is used until a request fails, after which it would look for another leader. */
     private final class Session {
-        final RaftClient client = connect(
-                division, TIMEOUT, RetryPolicies.retryUpToMaximumCountWithFixedSleep(ATTEMPTS, TimeDuration.ZERO));
+        final RaftClient client =
+                connect(division, TIMEOUT, retries(division.getRaftServer().getProperties()));
         int open;
         boolean failed;
 
@@ -73,6 +74,15 @@ final class LoopbackClient {
     LoopbackClient(RaftServer.Division division, EmbeddedNode.Context context) {
         this.division = division;
         this.context = context;
+    }
+
+    /** Retries only if the retry cache still has the first attempt, even after a pause of two election timeouts. */
+    private static RetryPolicy retries(RaftProperties server) {
+        TimeDuration latest =
+                TIMEOUT.add(RaftServerConfigKeys.Rpc.timeoutMax(server).multiply(2));
+        return latest.compareTo(RaftServerConfigKeys.RetryCache.expiryTime(server)) < 0
+                ? RetryPolicies.retryUpToMaximumCountWithFixedSleep(ATTEMPTS, TimeDuration.ZERO)
+                : RetryPolicies.noRetry();
     }
 
     /** Returns a new client of a server. */
