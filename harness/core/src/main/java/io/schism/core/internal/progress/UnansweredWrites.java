@@ -18,7 +18,9 @@ import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.spi.replica.Observation;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +30,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Checks that a stable leader responds to every write that it has accepted. A timeout alone shows nothing, because the
- * machine may be slow. It counts only if the leader kept its term, no fault affected it, and it acknowledged a write
- * that was sent at least a second later. Followers are exempt, because Raft may drop what they forward. So is the
- * first call of a process, or its first after an outage, which may still be waiting for its connection. Retains the
- * terms and the writes that were overtaken. Thread-safe.
+ * machine may be slow. It counts only if the leader kept its term, no fault affected it, it acknowledged a write that
+ * was sent at least a second later, and none of its acknowledgments of that time took as long. Followers are exempt,
+ * because Raft may drop what they forward. So is the first call of a process, or its first after an outage, which may
+ * still be waiting for its connection. Retains the terms, the slow periods and the writes that were overtaken.
+ * Thread-safe.
  */
 public final class UnansweredWrites {
 
@@ -47,7 +50,7 @@ public final class UnansweredWrites {
 
     private static final ExemptionRule MAY_BE_DROPPED = new ExemptionRule(
             "write-may-be-dropped",
-            "the write that timed out was large, needed a new connection, or was not overtaken at a stable leader");
+            "the write that timed out was large, needed a new connection, or was not overtaken at a stable, prompt leader");
 
     private final GuaranteeTally answered = new GuaranteeTally("writes-answered");
     private final FaultTimeline faults = new FaultTimeline();
@@ -55,10 +58,14 @@ public final class UnansweredWrites {
     private final Map<String, Operation> latestAnswered = new HashMap<>();
     private final Map<Integer, String> connectedTo = new HashMap<>();
     private final Map<Long, Term> terms = new HashMap<>();
+    private final Map<String, Deque<SlowPeriod>> slowPeriods = new HashMap<>();
     private final List<Suspect> suspects = new ArrayList<>();
 
     /** The period in which a node is known to have led a term, in nanoseconds. */
     private record Term(String leader, long from, long to) {}
+
+    /** A period in which a node, or the clients, delayed writes that were acknowledged in the end, in nanoseconds. */
+    private record SlowPeriod(long from, long to) {}
 
     private record Suspect(String node, Operation invocation, Operation timeout, Operation later) {}
 
@@ -99,6 +106,7 @@ public final class UnansweredWrites {
         Operation later = latestAnswered.getOrDefault(node, invocation);
         if (operation.type() == Operation.Type.OK) {
             answered.checked();
+            noteLatency(node, invocation.time(), operation.time());
         }
         if (operation.type() == Operation.Type.OK && invocation.time() >= later.time()) {
             latestAnswered.put(node, invocation);
@@ -112,6 +120,24 @@ public final class UnansweredWrites {
         } else if (operation.errorKind() == ErrorKind.TIMEOUT) {
             answered.excuse(MAY_BE_DROPPED.since(invocation.time(), operation));
         }
+    }
+
+    /** Merges the periods that overlap, so that a node has at most one for each second. */
+    private void noteLatency(String node, long sent, long acknowledged) {
+        if (acknowledged - sent <= OVERTAKING_NANOS) {
+            return;
+        }
+        Deque<SlowPeriod> periods = slowPeriods.computeIfAbsent(node, _ -> new ArrayDeque<>());
+        long from = sent;
+        while (!periods.isEmpty() && periods.getLast().to >= from) {
+            from = Math.min(from, periods.removeLast().from);
+        }
+        periods.add(new SlowPeriod(from, acknowledged));
+    }
+
+    private boolean wasSlowAround(Suspect write) {
+        return slowPeriods.getOrDefault(write.node, new ArrayDeque<>()).stream()
+                .anyMatch(slow -> slow.from < write.timeout.time() && slow.to > write.invocation.time());
     }
 
     /**
@@ -149,7 +175,7 @@ public final class UnansweredWrites {
                     .anyMatch(term -> term.leader.equals(write.node)
                             && term.from < write.invocation.time()
                             && term.to > write.timeout.time());
-            if (led && undisturbed(write.node, write.invocation, write.timeout)) {
+            if (led && !wasSlowAround(write) && undisturbed(write.node, write.invocation, write.timeout)) {
                 answered.checked();
                 findings.add(
                         Anomaly.of("unanswered-write"),

@@ -51,6 +51,23 @@ class UnansweredWritesTest {
         assertThat(check.counts().excusedCases()).isEqualTo(reported ? 0 : 1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2100, 5000, false", "5500, 6900, false", "2100, 3000, true", "6100, 9000, true"})
+    void excusesAWriteOnlyWhileAcknowledgmentsWereSlowToo(long sent, long acknowledged, boolean reported) {
+        leads("n1", 2, 1_000);
+        connect(0);
+        put(0, Operation.Type.INVOKE, 2_000);
+        put(1, Operation.Type.INVOKE, 4_000);
+        put(1, Operation.Type.OK, 4_005);
+        put(0, Operation.Type.INFO, 6_000);
+        put(2, Operation.Type.INVOKE, sent);
+        put(2, Operation.Type.OK, acknowledged);
+        leads("n1", 2, 7_000);
+
+        assertThat(check.violations().isPresent()).isEqualTo(reported);
+        assertThat(check.counts().excusedCases()).isEqualTo(reported ? 0 : 1);
+    }
+
     @Test
     void ignoresALargeWriteThatMayStillBeOnItsWay() {
         value = "v1*1000000";
