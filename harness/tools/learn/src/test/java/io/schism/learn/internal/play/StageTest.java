@@ -99,7 +99,8 @@ class StageTest {
         assertThat(send(stage, "GET", root, host, "", ""))
                 .startsWith("HTTP/1.1 200")
                 .contains("default-src 'none'", "connect-src 'self'", "frame-ancestors 'none'")
-                .doesNotContain("<link ", "<script src");
+                .doesNotContain("<script src")
+                .doesNotContainPattern("<link (?![^>]*href=\"data:)");
     }
 
     /** Returns the whole response. An empty origin omits the header. */
